@@ -4,6 +4,7 @@ import { SECOND_NS } from '../../src/agrona/internal.ts';
 import { PlatformError, SocketAddress } from '../../src/platform/mod.ts';
 import { MEMBER_ID } from '../../src/protocol/internal.ts';
 import { Handshakes } from '../../src/protocol/security/handshakes.ts';
+import { HANDSHAKE_LENGTH } from '../../src/protocol/security/packets.ts';
 import { ReplayWindow } from '../../src/protocol/security/replay-window.ts';
 import { FOREIGN, issue, MEMBER } from './keys.ts';
 import { sealedPair } from './sealed-pair.ts';
@@ -42,6 +43,26 @@ describe('A secured socket', () => {
       lost.mock.mockImplementationOnce(Object.getPrototypeOf(a.socket).send);
       b.send('secret');
       assert.deepEqual(a.received, expected);
+    }
+  });
+
+  it('needs one handshake for a client that is slow to confirm it, and repeats a response that is lost', (test) => {
+    for (const fault of ['slow', 'lost'] as const) {
+      const { world, a, b } = sealedPair(ADA, MEMBER, 'client:ada');
+      const { poll } = a;
+      // The client reads the invitation, and then nothing for a while.
+      const pause = test.mock.method(a, 'poll', () => {});
+      pause.mock.mockImplementationOnce(poll);
+      b.send('first');
+      if (fault === 'lost') {
+        a.socket.receive(world.host('other').process('other').platform.network.createReceiveBatch(16, 2048));
+      }
+      world.advance(0.1 * SECOND_NS);
+      b.send('second');
+      pause.mock.restore();
+      b.send('third');
+      assert.equal(a.received.at(-1), 'member:member third', fault);
+      assert.equal(a.packets.filter(({ length }) => length === HANDSHAKE_LENGTH).length, 1, fault);
     }
   });
 

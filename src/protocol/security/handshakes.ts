@@ -19,6 +19,8 @@ import type { SecurityContext } from './security-context.ts';
 
 /** Just below the interval of setup frames and heartbeats, which drive the retries. */
 const RETRY_NS = 90 * MILLISECOND_NS;
+/** How long a member waits for the confirmation of its response before it invites the other side again. */
+const CONFIRMATION_NS: number = 500 * MILLISECOND_NS;
 const ATTEMPT_NS = 10 * SECOND_NS;
 /** Longer than a stand-in sends for a busy thread. */
 const IDLE_NS = 120 * SECOND_NS;
@@ -73,7 +75,11 @@ export class Handshakes {
     }
     link.askedNs = this.#nowNs;
     const { keys, canRespond } = this.#context.keyring;
-    if (canRespond || doubted !== undefined) {
+    const [newest] = link.sessions;
+    if (newest?.response !== undefined && !newest.isConfirmed && this.#nowNs - newest.startNs < CONFIRMATION_NS) {
+      // An invitation would arrive after the response, and start a second handshake.
+      this.#send(newest.response, link.address);
+    } else if (canRespond || doubted !== undefined) {
       const type = canRespond ? PacketType.INVITATION : PacketType.PROBE;
       for (const key of keys) {
         this.#send(this.#packet(key, type, doubted?.remoteIndex ?? NO_INDEX), link.address);
