@@ -13,7 +13,7 @@ const BATCH_SLOTS = 16;
 const LENGTH = 32;
 
 /** Sends `count` datagrams to an endpoint with so many images. Returns how many are read in each of two duty cycles. */
-function readTwice(imageCount: number, count: number): number[] {
+function readTwice(imageCount: number, count: number, cycleNs = MS): number[] {
   const world = new SimulatedWorld({ seed: 1 });
   const { platform } = world.host('receiver', { addresses: [ADDRESS.host] }).process('driver');
   const { network } = platform;
@@ -38,7 +38,7 @@ function readTwice(imageCount: number, count: number): number[] {
     socket.send(memory, 0, LENGTH, ADDRESS);
   }
   world.runUntil(() => false, MS);
-  return [poller.pollTransports() / LENGTH, poller.pollTransports() / LENGTH];
+  return [poller.pollTransports(cycleNs) / LENGTH, poller.pollTransports(cycleNs + MS) / LENGTH];
 }
 
 describe('data transport poller', () => {
@@ -48,5 +48,9 @@ describe('data transport poller', () => {
 
   it('reads as many datagrams as there are images, so that heartbeats do not accumulate', () => {
     assert.deepEqual(readTwice(160, 200), [160, 40]);
+  });
+
+  it('reads more after a long duty cycle, so that setup frames do not accumulate', () => {
+    assert.deepEqual(readTwice(0, 200, 55 * MS), [160, BATCH_SLOTS]);
   });
 });

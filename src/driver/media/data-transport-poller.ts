@@ -1,4 +1,4 @@
-import { AtomicBuffer, type ErrorHandler } from '../../agrona/internal.ts';
+import { AtomicBuffer, type ErrorHandler, MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { Network, ReceiveBatch, UdpSocket } from '../../platform/mod.ts';
 import { NO_DATAGRAM } from '../../protocol/internal.ts';
 import type { ReadableSockets } from './readable-sockets.ts';
@@ -7,6 +7,9 @@ import type { UdpChannelTransport } from './udp-channel-transport.ts';
 
 /** The maximum length of a datagram over IPv4 or IPv6. */
 const BATCH_SLOT_LENGTH = 64 * 1024;
+/** After a long duty cycle, a socket may deliver one batch for each such period, up to a maximum. */
+const BATCH_PERIOD_NS: number = 5 * MILLISECOND_NS;
+const MAX_BATCHES: number = 64;
 
 interface ChannelAndTransport {
   readonly channelEndpoint: ReceiveChannelEndpoint;
@@ -27,6 +30,7 @@ export class DataTransportPoller {
   private readonly batch: ReceiveBatch;
   private readonly buffer: AtomicBuffer;
   private transports: ChannelAndTransport[] = [];
+  private lastPollNs: number = 0;
 
   /**
    * @param readableSockets the sockets that the driver's thread sleeps on while it is idle
@@ -65,13 +69,15 @@ export class DataTransportPoller {
    * Receives from every socket that may be readable. Returns the number of bytes received. An error of one socket is
    * passed to the error handler, and does not prevent the others from being read.
    */
-  pollTransports(): number {
+  pollTransports(nowNs: number = this.lastPollNs): number {
+    const batchCount = Math.min((nowNs - this.lastPollNs) / BATCH_PERIOD_NS - 1, MAX_BATCHES);
+    this.lastPollNs = nowNs;
     const transports = this.transports;
     let bytesReceived = 0;
     for (let i = 0; i < transports.length; i++) {
       const entry = transports[i]!;
       if (this.readableSockets.isWorthReading(entry.socket)) {
-        bytesReceived += this.poll(entry);
+        bytesReceived += this.poll(entry, batchCount * this.batch.slots);
       }
     }
     return bytesReceived;
@@ -97,11 +103,11 @@ export class DataTransportPoller {
   }
 
   /**
-   * Receives one batch, and further ones up to the number of images. Each sender sends at least a heartbeat in every
-   * interval: with many streams, a single batch in each duty cycle would not keep up, and the system would drop the
-   * rest.
+   * Receives one batch, and further ones up to `limit` or the number of images. Each sender sends at least a heartbeat
+   * or a setup frame in every interval: with many streams, a single batch in each duty cycle would not keep up, and the
+   * system would drop the rest.
    */
-  private poll(entry: ChannelAndTransport): number {
+  private poll(entry: ChannelAndTransport, limit: number): number {
     const { references } = entry.channelEndpoint;
     let bytesReceived = 0;
     let sum = 0;
@@ -116,7 +122,7 @@ export class DataTransportPoller {
           this.dispatch(entry, i);
         }
       }
-    } while (count >= this.batch.slots && sum < references.imageCount);
+    } while (count >= this.batch.slots && sum < Math.max(limit, references.imageCount));
     return bytesReceived;
   }
 

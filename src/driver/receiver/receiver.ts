@@ -88,7 +88,7 @@ export class Receiver implements Agent, PendingSetups {
     this.cachedNanoClock.update(nowNs);
     this.dutyCycleTracker.measureAndUpdate(nowNs);
 
-    const bytesReceived = this.poller.pollTransports();
+    const bytesReceived = this.poller.pollTransports(nowNs);
     if (bytesReceived > 0) {
       this.bytesReceived.getAndAddRelease(bytesReceived);
     }
