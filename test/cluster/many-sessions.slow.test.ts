@@ -7,12 +7,15 @@ import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../sr
 
 const COUNT = 300;
 
-it(`A failover keeps ${COUNT} idle sessions, although each duty cycle takes 5 ms`, async (test) => {
+it(`A failover keeps ${COUNT} sessions and loses no reply, although each duty cycle takes 5 ms`, async (test) => {
   const world = new SimulatedWorld({ seed: 1, cycleNs: 5 * MILLISECOND_NS, idleNs: 5 * MILLISECOND_NS });
   const timeouts = 'local-network';
   let closedCount = 0;
   const cluster = SimulatedCluster.launch(world, {
-    newService: () => ({ onSessionMessage() {}, onSessionClose: () => void closedCount++ }),
+    newService: () => ({
+      onSessionMessage: (session) => void session?.offer(new Uint8Array(1)),
+      onSessionClose: () => void closedCount++,
+    }),
     consensusModule: { maxConcurrentSessions: COUNT },
     variables: { AERON_TIMEOUTS: timeouts },
   });
@@ -22,6 +25,7 @@ it(`A failover keeps ${COUNT} idle sessions, although each duty cycle takes 5 ms
   const { platform } = host.process('clients');
   const aeron = Aeron.connectBlocking({ platform });
   const clients: ClusterClient[] = [];
+  let replyCount = 0;
   for (let i = 0; i < COUNT; i++) {
     void ClusterClient.connect({
       aeron,
@@ -29,14 +33,18 @@ it(`A failover keeps ${COUNT} idle sessions, although each duty cycle takes 5 ms
       ingressChannel: 'aeron:udp?term-length=64k',
       ingressEndpoints: cluster.ingressEndpoints.split(',')[leader.id]!,
       egressChannel: 'aeron:udp?endpoint=10.0.0.9:0|term-length=64k',
-    }).then((client) => clients.push(client));
+      onMessage: () => void replyCount++,
+    }).then((client) => {
+      clients.push(client);
+      client.on('newLeader', () => void client.send('again'));
+    });
   }
   assert(await world.settleUntil(() => clients.length === COUNT, 10 * SECOND_NS));
   leader.kill();
   const killedNs = world.now;
   const hasMoved = ({ state, leaderMemberId }: ClusterClient): boolean =>
     state === SessionState.CONNECTED && leaderMemberId !== leader.id;
-  await world.settleUntil(() => clients.every(hasMoved), 3 * SECOND_NS);
+  await world.settleUntil(() => replyCount === COUNT, 3 * SECOND_NS);
   test.diagnostic(`${(world.now - killedNs) / MILLISECOND_NS} ms`);
-  assert.deepEqual([clients.filter(hasMoved).length, closedCount], [COUNT, 0]);
+  assert.deepEqual([clients.filter(hasMoved).length, replyCount, closedCount], [COUNT, COUNT, 0]);
 });

@@ -21,6 +21,7 @@
  *     discard-recording.ts   deletes the recording of a failed snapshot
  *     members.ts             parses a list of members
  *     trailer.ts             text after one of upstream's messages
+ *     connect-queue.ts       the order in which a new leader connects to its clients
  *     no-room.ts             the message for clients while the disks are full
  *     restart-reason.ts      the reason of a member that terminates in order to copy a snapshot
  *     aeron-client.ts        the Aeron client that a component runs in its own duty cycle
@@ -28,6 +29,7 @@
  */
 export { checkAeron, connectAeron } from './aeron-client.ts';
 export { CLOCK_DIFFERENCE_TYPE_ID, describeClockDifference, describeTimeAhead } from './clock-difference.ts';
+export { ConnectQueue } from './connect-queue.ts';
 export { asyncAddClusterCounter, asyncAddServiceCounter, clusterIdsOf, findClusterCounter } from './counters.ts';
 export { discardRecording, type RecordingRemover } from './discard-recording.ts';
 export { ElectionState, electionStateName } from './election-state.ts';

@@ -224,7 +224,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (this.laterSnapshot !== undefined) {
       workCount += this.pollLaterSnapshot(this.laterSnapshot, nowNs);
     }
-    workCount += this.cluster.sessions.replies.poll(nowNs, this.resources.errorHandler);
+    workCount += this.cluster.sessions.poll(nowNs, this.resources.errorHandler);
     const backgroundCount = this.invokeBackgroundWork(nowNs);
     if (backgroundCount > 0) {
       this.handlerTimes?.finish('doBackgroundWork');
@@ -233,6 +233,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       backgroundCount === 0 &&
       this.reachedPosition !== NULL_POSITION &&
       this.activeLog === undefined &&
+      this.cluster.sessions.connects === undefined &&
       this.terminationPosition === NULL_POSITION &&
       this.isAtRest;
     return workCount + logCount + backgroundCount;
@@ -556,7 +557,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (this.isServiceActive) {
       this.turns.onIdle(nowNs);
       this.snapshots.onIdle();
-      this.cluster.sessions.replies.poll(nowNs, this.resources.errorHandler);
+      this.cluster.sessions.poll(nowNs, this.resources.errorHandler);
       this.invokeBackgroundWork(nowNs);
     }
   }

@@ -87,7 +87,8 @@ class ClusterUnderTest {
     const { aeron, sessions } = this.cluster;
     const report = (error: unknown) => this.errors.push((error as Error).message);
     sessions.connect(aeron, report);
-    return sessions.isConnectSettled(aeron, report);
+    sessions.poll(0, report);
+    return sessions.connects === undefined;
   }
 }
 
@@ -148,6 +149,23 @@ describe('the cluster of a service', () => {
     test.cluster.sessions.disconnect(test.cluster.aeron);
     assert.equal(test.publications.size, 0);
     assert.equal(session.offer(message), Publication.NOT_CONNECTED);
+  });
+
+  it('connects many sessions in turn, and at once one whose message waits', () => {
+    const test = new ClusterUnderTest();
+    const { sessions } = test.cluster;
+    test.cluster.role = ClusterRole.LEADER;
+    const opened = Array.from({ length: 100 }, (_, id) => test.open(id));
+    test.isAdded = false;
+    test.connect();
+    assert.deepEqual([test.publications.size, sessions.connects!.isUnderWay], [32, false]);
+    assert.deepEqual([sessions.isAwaited(99), test.publications.size], [true, 33]);
+    sessions.remove(98);
+    test.isAdded = true;
+    assert.equal(sessions.isAwaited(99), false);
+    assert(opened[99]!.offer(AtomicBuffer.ofString('hello')) > 0);
+    sessions.poll(0, assert.ifError);
+    assert.deepEqual([test.publications.size, sessions.connects], [99, undefined]);
   });
 
   it('serves the other clients when one cannot be answered', () => {

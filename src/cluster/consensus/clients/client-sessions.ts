@@ -10,6 +10,7 @@ import { CloseReason } from '../../codecs/mod.ts';
 import {
   CLIENT_PROTOCOL_MAJOR_VERSION,
   ClusterEvent,
+  ConnectQueue,
   isResponseEgress,
   PROTOCOL_SEMANTIC_VERSION,
 } from '../../protocol/mod.ts';
@@ -102,6 +103,10 @@ export class ClientSessions {
   #mayHaveEvents: boolean = true;
   /** No session has been silent since before this time, so none needs a check until the timeout after it. */
   #oldestActivityNs: number = Number.NEGATIVE_INFINITY;
+  /** The sessions that this new leader has yet to connect. */
+  #connects: ConnectQueue<ClusterSession> | undefined;
+  /** When this member last told a client that it is the new leader. */
+  #timeOfLastAnnouncementNs: number = Number.NEGATIVE_INFINITY;
 
   constructor(parameters: SessionsParameters) {
     this.#p = parameters;
@@ -143,7 +148,12 @@ export class ClientSessions {
     const id = isLeader ? this.table.nextSessionId++ : NO_SESSION;
     const session = this.#newSession(id, request.responseStreamId, request.responseChannel, sessionInfo(request));
     session.ingress.open(header);
-    session.response.connect(host);
+    if (!isTurnedAway && this.#connects?.isEmpty === false) {
+      // Clients that grow tired of waiting for a new leader must not delay those that still wait.
+      this.#connects.add(session);
+    } else {
+      session.response.connect(host);
+    }
     session.onRequest(request.correlationId, this.#p.nanoTime());
     if (!isLeader) {
       session.redirect(ingressEndpoints);
@@ -280,7 +290,7 @@ export class ClientSessions {
       }
     }
     const isDue = this.#mayHaveEvents || nowNs - this.#oldestActivityNs > this.#p.sessionTimeoutNs;
-    return isDue ? this.#checkAll(nowNs, leadership) : 0;
+    return (this.#connects?.poll() ?? 0) + (isDue ? this.#checkAll(nowNs, leadership) : 0);
   }
 
   #checkAll(nowNs: number, leadership: Leadership): number {
@@ -288,11 +298,15 @@ export class ClientSessions {
     let hasEvents = false;
     let oldestActivityNs = nowNs;
     for (const session of this.table.sessions.toReversed()) {
+      if (session.hasNewLeaderEventPending && session.isOpen) {
+        // It waits for its turn, for as long as this leader still reaches others.
+        session.timeOfLastActivityNs = Math.max(session.timeOfLastActivityNs, this.#timeOfLastAnnouncementNs);
+      }
       if (session.hasTimedOut(nowNs, this.#p.sessionTimeoutNs)) {
         workCount += this.#closeTimedOut(session, leadership.leadershipTermId);
       } else if (session.hasOpenEventPending) {
         workCount += this.#tellOpen(session, leadership.leadershipTermId);
-      } else if (session.hasNewLeaderEventPending) {
+      } else if (session.hasNewLeaderEventPending && this.#connects?.isWaiting(session) !== true) {
         workCount += this.#tellNewLeader(session, leadership, nowNs);
       }
       hasEvents ||= session.hasOpenEventPending || session.hasNewLeaderEventPending;
@@ -324,11 +338,16 @@ export class ClientSessions {
       if (session.isOpen && (isStartup || isResponseEgress(session.responseChannel))) {
         this.#markClosing(session, CloseReason.TIMEOUT);
       } else if (session.isOpen) {
-        session.response.connect();
         session.timeOfLastActivityNs = nowNs;
         session.hasNewLeaderEventPending = true;
       }
     }
+    this.#connects = new ConnectQueue(this.table.sessions, {
+      begin: ({ state, isOpen, response, ingress }) =>
+        state === 'CLOSED' || state === 'CLOSING' || response.connect(isOpen ? undefined : ingress.host),
+      isDone: (session) => !session.isOpen || session.response.poll() !== 'pending',
+    });
+    this.#connects.poll();
   }
 
   /**
@@ -336,6 +355,7 @@ export class ClientSessions {
    * notified that they are closed. The publications to all other clients are closed without a message.
    */
   clearAfter(logPosition: number, leadershipTermId: number): void {
+    this.#connects = undefined;
     for (const session of [...this.table.sessions]) {
       if (session.openedLogPosition > logPosition) {
         this.#p.egress.event(session, leadershipTermId, this.#p.memberId, 'CLOSED', 'election');
@@ -539,6 +559,7 @@ export class ClientSessions {
     session.toldEndpoints = ingressEndpoints;
     // The client could not send to this leader before, however long it took to reach all of them.
     session.timeOfLastActivityNs = nowNs;
+    this.#timeOfLastAnnouncementNs = nowNs;
     return 1;
   }
 

@@ -136,7 +136,7 @@ export class BoundedLogAdapter {
     if (view.getInt32(offset + KIND_OFFSET, true) === SESSION_MESSAGE_KIND && length >= SESSION_HEADER_LENGTH) {
       // Read as two words, which costs less than a bigint.
       const idOffset = offset + SESSION_ID_OFFSET;
-      this.handler.onSessionMessage(
+      return this.handler.onSessionMessage(
         header.position,
         view.getInt32(idOffset + 4, true) * TWO_32 + view.getUint32(idOffset, true),
         this.timestampAt(view, offset + TIMESTAMP_OFFSET),
@@ -145,7 +145,6 @@ export class BoundedLogAdapter {
         length - SESSION_HEADER_LENGTH,
         header,
       );
-      return CONTINUE;
     }
     return this.onOtherMessage(buffer, offset, length, header);
   }

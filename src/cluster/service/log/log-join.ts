@@ -88,8 +88,8 @@ export class LogJoin {
   }
 
   /**
-   * Whether the sessions are connected. A leader that has just started does not connect them, because its consensus
-   * module closes all sessions that are left from before.
+   * Whether the first sessions are connected; the others follow while the service runs. A leader that has just started
+   * does not connect them, because its consensus module closes all sessions that are left from before.
    */
   private areSessionsReady(): boolean {
     const { cluster, log, errorHandler } = this;
@@ -100,6 +100,6 @@ export class LogJoin {
       this.isConnecting = true;
       cluster.sessions.connect(cluster.aeron, errorHandler);
     }
-    return cluster.sessions.isConnectSettled(cluster.aeron, errorHandler);
+    return cluster.sessions.connects?.isUnderWay ?? true;
   }
 }

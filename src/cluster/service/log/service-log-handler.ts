@@ -57,9 +57,9 @@ export class ServiceLogHandler {
     this.takeSnapshot = parameters.takeSnapshot;
   }
 
-  /** Whether the log waits until the driver has connected a session. */
+  /** Whether the driver is connecting a session, for which the log may have to wait. */
   get isAwaitingSession(): boolean {
-    return this.opening.size > 0;
+    return this.opening.size > 0 || this.cluster.sessions.connects !== undefined;
   }
 
   /** Called when the current part of the log has ended. */
@@ -70,6 +70,7 @@ export class ServiceLogHandler {
     this.opening.clear();
   }
 
+  /** Returns ABORT, so that the message is read again, until the session can be answered. */
   onSessionMessage(
     logPosition: number,
     clusterSessionId: number,
@@ -78,8 +79,11 @@ export class ServiceLogHandler {
     offset: number,
     length: number,
     header: Header,
-  ): void {
+  ): ControlledFragmentAction {
     const { cluster } = this;
+    if (cluster.sessions.isAwaited(clusterSessionId)) {
+      return ABORT;
+    }
     cluster.logPosition = logPosition;
     cluster.setTimeFrom(buffer, offset - TIMESTAMP_LENGTH, timestamp);
     const session = cluster.sessions.get(clusterSessionId);
@@ -96,6 +100,7 @@ export class ServiceLogHandler {
     if (result !== undefined) {
       cluster.promisedCallbacks.check('onSessionMessage', result);
     }
+    return CONTINUE;
   }
 
   /** Reports this advice only once, unlike the error itself. */

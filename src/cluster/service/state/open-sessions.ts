@@ -1,5 +1,6 @@
 import type { ErrorHandler } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
+import { ConnectQueue } from '../../protocol/mod.ts';
 import type { ContainerClientSession } from './container-client-session.ts';
 import { SessionReplies } from './session-replies.ts';
 
@@ -8,6 +9,8 @@ export class OpenSessions {
   /** The sessions. Only this class may change the list. */
   readonly list: ContainerClientSession[] = [];
   readonly replies: SessionReplies = new SessionReplies();
+  /** The sessions that this new leader has yet to connect; undefined when there are none. */
+  connects: ConnectQueue<ContainerClientSession> | undefined;
   private readonly byId = new Map<number, ContainerClientSession>();
   /** The result of the last `get`: the next message is often of the same session. */
   private last: ContainerClientSession | undefined;
@@ -35,19 +38,32 @@ export class OpenSessions {
     if (session !== undefined) {
       this.last = undefined;
       this.byId.delete(id);
+      this.connects?.remove(session);
       this.list.splice(this.list.indexOf(session), 1);
     }
     return session;
   }
 
   connect(aeron: Aeron, errorHandler: ErrorHandler): void {
-    for (const session of this.list) {
-      session.connect(aeron, errorHandler);
-    }
+    this.connects = new ConnectQueue(this.list, {
+      begin: (session) => session.connect(aeron, errorHandler),
+      isDone: (session) => session.isConnectSettled(aeron, errorHandler),
+    });
   }
 
-  isConnectSettled(aeron: Aeron, errorHandler: ErrorHandler): boolean {
-    return this.list.every((session) => session.isConnectSettled(aeron, errorHandler));
+  /** Continues to connect sessions, and sends the replies that wait. Returns the amount of work done. */
+  poll(nowNs: number, errorHandler: ErrorHandler): number {
+    const count = this.connects?.poll() ?? 0;
+    if (this.connects?.isEmpty === true) {
+      this.connects = undefined;
+    }
+    return count + this.replies.poll(nowNs, errorHandler);
+  }
+
+  /** Whether a session has yet to be connected. It is then the next one. */
+  isAwaited(id: number): boolean {
+    const session = this.connects && this.get(id);
+    return session !== undefined && !this.connects!.hurry(session);
   }
 
   resetClosing(): void {
@@ -57,6 +73,7 @@ export class OpenSessions {
   }
 
   disconnect(aeron: Aeron): void {
+    this.connects = undefined;
     for (const session of this.list) {
       session.disconnect(aeron);
     }
