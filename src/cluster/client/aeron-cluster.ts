@@ -127,6 +127,8 @@ export class AeronCluster {
   readonly egressSubscription: Subscription;
   /** @internal Called repeatedly while the leader cannot serve. */
   onUnavailable: ((reason: string) => void) | undefined;
+  /** @internal False if the owner decides how long to wait for a new leader. */
+  closesWithoutLeader: boolean = true;
   #state: SessionState = S.CONNECTED;
   #deadlineNs = 0;
   #leadershipTermId: number;
@@ -608,7 +610,7 @@ export class AeronCluster {
     this.#pause.end();
     this.#ingress.close();
     this.#state = this.#usesResponses ? S.PENDING_CLOSE : S.AWAIT_NEW_LEADER;
-    this.#deadlineNs = this.#nowNs + this.newLeaderTimeoutNs;
+    this.#deadlineNs = this.closesWithoutLeader ? this.#nowNs + this.newLeaderTimeoutNs : Number.POSITIVE_INFINITY;
   }
 
   #leaderChannel(leaderMemberId: number, ingressEndpoints: string): string {

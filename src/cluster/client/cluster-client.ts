@@ -363,7 +363,8 @@ export class ClusterClient {
       // There was a backlog, so the leader may be waiting for a status message.
       this.#driverBell?.ring();
     }
-    this.#idle.isAtRest = this.#driverBell !== undefined && this.#isServing;
+    this.#idle.isAtRest =
+      this.#driverBell !== undefined && (this.#isServing || this.#state === SessionState.AWAIT_NEW_LEADER);
     const egress = this.session.egressSubscription;
     const bell = egress.doorbell;
     this.#polledImages = egress.images;
@@ -375,10 +376,9 @@ export class ClusterClient {
 
   /** A ring is for all clients of the driver, most of which have received nothing. */
   readonly #hasWork = (): boolean => {
-    const egress = this.session.egressSubscription;
-    return (
-      egress.hasUnread || egress.images !== this.#polledImages || this.session.ingressPublication?.isConnected !== true
-    );
+    const { egressSubscription: egress, ingressPublication } = this.session;
+    const isLosingLeader = this.#state !== SessionState.AWAIT_NEW_LEADER && ingressPublication?.isConnected !== true;
+    return egress.hasUnread || egress.images !== this.#polledImages || isLosingLeader;
   };
 
   #poll(): number {

@@ -10,6 +10,8 @@ const RETRY_MS = 100;
 const WRONG_PEER_RETRY_MS = 1000;
 /** The time without a connection after which the program is notified, in milliseconds. */
 const WARN_AFTER_MS = 5000;
+const NO_LEADER: string =
+  'the leader does not answer, and there is no other one: it may be busy with a snapshot or a slow command. Check that a majority of the members is running';
 
 type Handlers = { [Name in keyof ClientEvents]: Set<(event: ClientEvents[Name]) => void> };
 
@@ -59,8 +61,9 @@ export interface SessionOwner {
 
 interface Opened {
   readonly session: ClusterClient;
-  /** Resolves with the error that the owner has thrown while handling a message. */
+  /** Resolves with an error that ends the session, such as one that the owner has thrown while handling a message. */
   readonly failed: Promise<unknown>;
+  readonly fail: (reason: unknown) => void;
 }
 
 /**
@@ -68,7 +71,7 @@ interface Opened {
  *
  *     session ──leader lost──▶ waits for the next leader ──▶ the same session
  *                                 │
- *                                 └─ asks the lost one ──▶ it answers: a new session, because this one may have missed messages
+ *                                 └─ asks the lost one, then all ──▶ a new session, because this one may have missed messages
  */
 export class Sessions {
   /** Resolves when no further session will be opened: with undefined after `close`, otherwise with the reason. */
@@ -162,11 +165,7 @@ export class Sessions {
       if (code === 'STORAGE_SPACE' || isWrongPeer) {
         this.#owner.onRefused(code, message);
       }
-      this.report(
-        code === 'NEW_LEADER_TIMEOUT'
-          ? 'the leader does not answer, and there is no other one: it may be busy with a snapshot or a slow command. Check that a majority of the members is running'
-          : message,
-      );
+      this.report(code === 'NEW_LEADER_TIMEOUT' ? NO_LEADER : message);
       await this.#pause(isWrongPeer ? WRONG_PEER_RETRY_MS : RETRY_MS);
     }
     await this.#next?.session.close();
@@ -206,7 +205,8 @@ export class Sessions {
    */
   async #useSession(): Promise<unknown> {
     const { signal } = this.#closing;
-    const { session, failed } = this.#next ?? (await this.#open(signal));
+    const opened = this.#next ?? (await this.#open(signal));
+    const { session, failed } = opened;
     this.#next = undefined;
     this.#hasAnswered = false;
     const end = () => void session.close();
@@ -218,7 +218,7 @@ export class Sessions {
       session.on('stateChange', ({ state }) => {
         this.#noticeState(session, state);
         if (state === SessionState.AWAIT_NEW_LEADER) {
-          void this.#askLostLeader(session);
+          void this.#seekLeader(opened);
         }
       });
       this.#noticeState(session, session.state);
@@ -251,7 +251,8 @@ export class Sessions {
     };
     const client = await this.#options.openSession(signal, onMessage, memberId);
     client.session.onUnavailable = (reason) => this.#onUnavailable(reason, fail);
-    return { session: client, failed };
+    client.session.closesWithoutLeader = false;
+    return { session: client, failed, fail };
   }
 
   #onUnavailable(reason: string, endSession: (reason: unknown) => void): void {
@@ -276,30 +277,45 @@ export class Sessions {
   }
 
   /**
-   * Tries to open a new session with the lost leader, which may only have paused. Stops when the current session
-   * has a new leader, or has ended. It contacts only that member, so that the others do not get an extra session
-   * per client in each election.
+   * Tries to open a new session, until the current one has a new leader or has ended. At first it contacts only the lost
+   * leader, which may only have paused, so that the others do not get an extra session per client in each election.
+   * After `newLeaderTimeoutNs`, it makes one attempt with all members, and only that ends the current session: a leader with
+   * many clients needs longer to reach them, and still longer if they all start again.
    */
-  async #askLostLeader(session: ClusterClient): Promise<void> {
+  async #seekLeader({ session, fail }: Opened): Promise<void> {
     const { leaderMemberId } = session;
-    const giveUp = new AbortController();
+    const found = new AbortController();
+    const early = new AbortController();
+    const timeoutMs = session.session.newLeaderTimeoutNs / MILLISECOND_NS;
+    const timer = this.#options.platform.scheduler.after(timeoutMs, () => early.abort());
     const forget = session.on('stateChange', ({ state }) => {
       if (state !== SessionState.AWAIT_NEW_LEADER) {
-        giveUp.abort();
+        found.abort();
+        early.abort();
       }
     });
-    while (!giveUp.signal.aborted && this.#next === undefined) {
-      const next = await this.#open(giveUp.signal, leaderMemberId).catch(() => undefined);
-      if (next !== undefined && giveUp.signal.aborted) {
-        await next.session.close();
-      } else if (next !== undefined) {
-        this.#next = next;
-        await session.close();
-      } else {
-        await this.#pause();
-      }
+    let next: Opened | undefined;
+    while (!early.signal.aborted && next === undefined) {
+      next = await this.#open(early.signal, leaderMemberId).catch(() => this.#pause().then(() => undefined));
+    }
+    timer.cancel();
+    if (next === undefined && !found.signal.aborted) {
+      this.#lastFailure = new AeronError('NEW_LEADER_TIMEOUT', NO_LEADER);
+      this.report(NO_LEADER);
+      next = await this.#open(found.signal).catch((error: unknown) => {
+        if (!found.signal.aborted) {
+          fail(this.#withClusterReason(error));
+        }
+        return undefined;
+      });
     }
     forget();
+    if (next !== undefined && !found.signal.aborted) {
+      this.#next = next;
+      await session.close();
+    } else {
+      await next?.session.close();
+    }
   }
 
   #pause(delayMs = RETRY_MS): Promise<void> {

@@ -69,7 +69,7 @@ export async function createSessionOpener(
   // Only for the first session: later, all clients may reconnect at once, and know a member by two names.
   let askAllAfterNs: number | undefined = ASK_ALL_AFTER_NS;
   const open: SessionOpener['open'] = async (signal, clientOptions, memberId) => {
-    const address = options.address ?? (await ownAddress(known.hosts, platform, signal));
+    let address = '';
     const clusterOptions = {
       ...clientOptions,
       platform,
@@ -80,6 +80,7 @@ export async function createSessionOpener(
       ...(giveUpAfterMs < ATTEMPT_MS && { messageTimeoutNs: Math.max(1, giveUpAfterMs) * MILLISECOND_NS }),
     };
     const connect = async (aeron: Aeron): Promise<ClusterClient> => {
+      address = options.address ?? (await ownAddress(known.hosts, platform, signal));
       const isNat = options.nat ?? route.usesResponses(address);
       const egress = isNat ? 'control-mode=response' : `endpoint=${address}:0`;
       const egressChannel = extendEgress(`aeron:udp?${egress}|term-length=${termLength}`);

@@ -24,7 +24,7 @@ class Session {
   state: SessionState = SessionState.CONNECTED;
   leaderMemberId = 0;
   isClosed = false;
-  readonly session = { isPaused: false };
+  readonly session = { isPaused: false, newLeaderTimeoutNs: 5e9 };
   readonly events = new EventEmitter();
   #end!: (reason: unknown) => void;
   readonly closed = new Promise((resolve) => (this.#end = resolve));
@@ -64,6 +64,8 @@ class Stage {
   readonly attempts: string[] = [];
   /** The reason why no session can be opened. */
   failure: Error | undefined;
+  /** What an attempt with all members waits for. */
+  delay: Promise<void> | undefined;
   readonly egress = new Egress({ role: ClusterRole.LEADER, maxMessageLength: 6000 } as Cluster);
   readonly to = {
     offer: (buffer: AtomicBuffer, offset: number, length: number) => {
@@ -83,6 +85,9 @@ class Stage {
       giveUpAfterMs: Infinity,
       openSession: async (_signal, onMessage, memberId) => {
         this.attempts.push(`${memberId ?? 'any'} at ${this.nowMs}`);
+        if (memberId === undefined && this.delay !== undefined) {
+          await this.delay;
+        }
         if (this.failure !== undefined) {
           throw this.failure;
         }
@@ -530,6 +535,32 @@ describe('a client without a session', () => {
     );
     assert.deepEqual(events, ['connected 0', 'disconnected 0', 'connected 2', 'disconnected 2', 'connected 0']);
   });
+
+  for (const [ending, isKept] of [
+    ['a new leader reaches it', true],
+    ['the attempt fails', false],
+  ] as const) {
+    it(`keeps its session beyond the timeout while it asks all members, until ${ending}`, async () => {
+      const stage = await Stage.opened();
+      const { session } = stage;
+      const reasons: string[] = [];
+      stage.caller.on('waiting', ({ reason }) => reasons.push(reason.slice(0, 26)));
+      stage.failure = error('CLUSTER_CONNECT_TIMEOUT');
+      session.enter(SessionState.AWAIT_NEW_LEADER);
+      await stage.sent(4950);
+      let resolve!: () => void;
+      stage.delay = new Promise((done) => (resolve = done));
+      await stage.sent(3000);
+      assert.deepEqual([stage.attempts.at(-1), session.isClosed], ['any at 5000', false]);
+      if (isKept) {
+        session.enter(SessionState.CONNECTED);
+      }
+      resolve();
+      await stage.sent();
+      assert.equal(session.isClosed, !isKept);
+      assert.deepEqual(reasons, ['the leader does not answer', ...(isKept ? [] : ['it is CLUSTER_CONNECT_TIME'])]);
+    });
+  }
 
   it('closes a session with the lost leader that opens too late', async () => {
     const stage = await Stage.opened();
