@@ -25,6 +25,7 @@ it(`A failover keeps ${COUNT} sessions and loses no reply, although each duty cy
   const { platform } = host.process('clients');
   const aeron = Aeron.connectBlocking({ platform });
   const clients: ClusterClient[] = [];
+  const told: ClusterClient[] = [];
   let replyCount = 0;
   for (let i = 0; i < COUNT; i++) {
     void ClusterClient.connect({
@@ -36,10 +37,20 @@ it(`A failover keeps ${COUNT} sessions and loses no reply, although each duty cy
       onMessage: () => void replyCount++,
     }).then((client) => {
       clients.push(client);
-      client.on('newLeader', () => void client.send('again'));
+      client.on('newLeader', () => {
+        told.push(client);
+        void client.send('again');
+      });
     });
   }
   assert(await world.settleUntil(() => clients.length === COUNT, 10 * SECOND_NS));
+  const busy = clients.reduce((a, b) => (a.clusterSessionId > b.clusterSessionId ? a : b));
+  for (let i = 0; i < 20; i++) {
+    void busy.send('work');
+  }
+  assert(await world.settleUntil(() => replyCount === 20, SECOND_NS));
+  await world.settleUntil(() => false, 100 * MILLISECOND_NS);
+  replyCount = 0;
   leader.kill();
   const killedNs = world.now;
   const hasMoved = ({ state, leaderMemberId }: ClusterClient): boolean =>
@@ -47,4 +58,5 @@ it(`A failover keeps ${COUNT} sessions and loses no reply, although each duty cy
   await world.settleUntil(() => replyCount === COUNT, 3 * SECOND_NS);
   test.diagnostic(`${(world.now - killedNs) / MILLISECOND_NS} ms`);
   assert.deepEqual([clients.filter(hasMoved).length, replyCount, closedCount], [COUNT, COUNT, 0]);
+  assert(told.indexOf(busy) < COUNT / 2, `${told.indexOf(busy)} idle clients were reached before the busy one`);
 });

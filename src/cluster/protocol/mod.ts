@@ -22,6 +22,7 @@
  *     members.ts             parses a list of members
  *     trailer.ts             text after one of upstream's messages
  *     connect-queue.ts       the order in which a new leader connects to its clients
+ *     recent-senders.ts      the sessions that are busy, by the end of the log
  *     no-room.ts             the message for clients while the disks are full
  *     restart-reason.ts      the reason of a member that terminates in order to copy a snapshot
  *     aeron-client.ts        the Aeron client that a component runs in its own duty cycle
@@ -56,6 +57,7 @@ export {
   NodeControlToggle,
 } from './module-state.ts';
 export { NO_ROOM } from './no-room.ts';
+export { RecentSenders } from './recent-senders.ts';
 export { asyncAddRecoveryStateCounter, findRecoveryState, type RecoveryState } from './recovery-state.ts';
 export { isResponseEgress } from './response-egress.ts';
 export { ClusterRole, clusterRoleName } from './role.ts';

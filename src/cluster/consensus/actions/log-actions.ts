@@ -234,7 +234,7 @@ export class LogActions {
       // block the toggle.
       const isSuspended = state.is(ConsensusModuleState.SUSPENDED);
       controlToggle.set(isSuspended ? ClusterControlToggle.SUSPEND : ClusterControlToggle.NEUTRAL);
-      sessions.prepareForNewTerm(isStartup);
+      sessions.prepareForNewTerm(isStartup, this.#p.log.adapter.senders);
     }
     nodeControlToggle.set(NodeControlToggle.NEUTRAL);
     procedures.add(

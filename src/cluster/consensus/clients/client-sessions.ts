@@ -13,6 +13,7 @@ import {
   ConnectQueue,
   isResponseEgress,
   PROTOCOL_SEMANTIC_VERSION,
+  RecentSenders,
 } from '../../protocol/mod.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import { Authentication } from './authentication.ts';
@@ -330,7 +331,7 @@ export class ClientSessions {
    * Called when this member becomes the leader. Announces that to the clients. When the whole cluster has just been
    * started, closes the old sessions instead, as it does with those on response channels.
    */
-  prepareForNewTerm(isStartup: boolean): void {
+  prepareForNewTerm(isStartup: boolean, senders: RecentSenders = new RecentSenders()): void {
     this.#mayHaveEvents = true;
     const nowNs = this.#p.nanoTime();
     this.#timeOfLastCheckNs = nowNs;
@@ -342,7 +343,7 @@ export class ClientSessions {
         session.hasNewLeaderEventPending = true;
       }
     }
-    this.#connects = new ConnectQueue(this.table.sessions, {
+    this.#connects = new ConnectQueue(senders.busyFirst(this.table.sessions), {
       begin: ({ state, isOpen, response, ingress }) =>
         state === 'CLOSED' || state === 'CLOSING' || response.connect(isOpen ? undefined : ingress.host),
       isDone: (session) => !session.isOpen || session.response.poll() !== 'pending',

@@ -20,7 +20,7 @@ import {
   SessionOpenEventDecoder,
   TimerEventDecoder,
 } from '../../codecs/mod.ts';
-import { ClusterActionFlags, ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
+import { ClusterActionFlags, ClusterError, RecentSenders, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 import type { MemberList } from '../core/member-list.ts';
 import { readMemberList } from './member-list-entry.ts';
 
@@ -76,6 +76,7 @@ export interface LogListener {
  * Upstream: `io.aeron.cluster.LogAdapter`.
  */
 export class LogAdapter {
+  readonly senders: RecentSenders = new RecentSenders();
   readonly #listener: LogListener;
   readonly #fragmentLimit: number;
   readonly #hasExtension: boolean;
@@ -176,6 +177,7 @@ export class LogAdapter {
     if (!isOfClient) {
       return this.#onOtherMessage(buffer, offset, length, header);
     }
+    this.senders.add(view.getInt32(bodyOffset + SESSION_ID_OFFSET, true));
     this.#timeLow = view.getInt32(bodyOffset + TIMESTAMP_OFFSET, true);
     this.#timeHigh = view.getInt32(bodyOffset + TIMESTAMP_OFFSET + 4, true);
     return CONTINUE;

@@ -84,6 +84,7 @@ export class ServiceLogHandler {
     if (cluster.sessions.isAwaited(clusterSessionId)) {
       return ABORT;
     }
+    cluster.sessions.senders.add(clusterSessionId);
     cluster.logPosition = logPosition;
     cluster.setTimeFrom(buffer, offset - TIMESTAMP_LENGTH, timestamp);
     const session = cluster.sessions.get(clusterSessionId);

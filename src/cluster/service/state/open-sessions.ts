@@ -1,6 +1,6 @@
 import type { ErrorHandler } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
-import { ConnectQueue } from '../../protocol/mod.ts';
+import { ConnectQueue, RecentSenders } from '../../protocol/mod.ts';
 import type { ContainerClientSession } from './container-client-session.ts';
 import { SessionReplies } from './session-replies.ts';
 
@@ -9,6 +9,7 @@ export class OpenSessions {
   /** The sessions. Only this class may change the list. */
   readonly list: ContainerClientSession[] = [];
   readonly replies: SessionReplies = new SessionReplies();
+  readonly senders: RecentSenders = new RecentSenders();
   /** The sessions that this new leader has yet to connect; undefined when there are none. */
   connects: ConnectQueue<ContainerClientSession> | undefined;
   private readonly byId = new Map<number, ContainerClientSession>();
@@ -45,7 +46,7 @@ export class OpenSessions {
   }
 
   connect(aeron: Aeron, errorHandler: ErrorHandler): void {
-    this.connects = new ConnectQueue(this.list, {
+    this.connects = new ConnectQueue(this.senders.busyFirst(this.list), {
       begin: (session) => session.connect(aeron, errorHandler),
       isDone: (session) => session.isConnectSettled(aeron, errorHandler),
     });
