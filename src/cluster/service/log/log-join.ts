@@ -100,6 +100,7 @@ export class LogJoin {
       this.isConnecting = true;
       cluster.sessions.connect(cluster.aeron, errorHandler);
     }
+    cluster.sessions.connects?.poll();
     return cluster.sessions.connects?.isUnderWay ?? true;
   }
 }
