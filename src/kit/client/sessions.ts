@@ -215,6 +215,8 @@ export class Sessions {
       end();
     }
     try {
+      // Not earlier: a session that has lost its leader before this listener exists must close by itself.
+      session.session.closesWithoutLeader = false;
       session.on('stateChange', ({ state }) => {
         this.#noticeState(session, state);
         if (state === SessionState.AWAIT_NEW_LEADER) {
@@ -251,7 +253,6 @@ export class Sessions {
     };
     const client = await this.#options.openSession(signal, onMessage, memberId);
     client.session.onUnavailable = (reason) => this.#onUnavailable(reason, fail);
-    client.session.closesWithoutLeader = false;
     return { session: client, failed, fail };
   }
 
