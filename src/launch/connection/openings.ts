@@ -1,16 +1,10 @@
 import type { Wait } from '../../client/internal.ts';
-import type { Scheduler } from '../../platform/mod.ts';
 
 /**
  * The maximum number of sessions that are opened concurrently. With a thousand at a time, every attempt would
  * time out and start again.
  */
 const MAX_OPENING = 8;
-/**
- * An attempt is aborted when a new leader has reached its client. The clients in the queue will be reached soon as well, so
- * the next one waits this long: its attempt would only delay that leader.
- */
-const PAUSE_AFTER_ABORT_MS: number = 250;
 
 /** The sessions that the clients of one process are opening with one cluster: a few at a time, in the order of the requests. */
 export class Openings {
@@ -19,11 +13,6 @@ export class Openings {
   #opening = 0;
   /** Callbacks of those waiting for their turn. */
   readonly #queue = new Set<() => void>();
-  readonly #scheduler: Scheduler;
-
-  constructor(scheduler: Scheduler) {
-    this.#scheduler = scheduler;
-  }
 
   /**
    * Opens a session, after those requested earlier.
@@ -38,11 +27,7 @@ export class Openings {
     try {
       return await open();
     } finally {
-      if (wait.signal?.aborted === true && this.#queue.size > 0) {
-        this.#scheduler.after(PAUSE_AFTER_ABORT_MS, () => this.#pass(), { keepAlive: true });
-      } else {
-        this.#pass();
-      }
+      this.#pass();
     }
   }
 

@@ -95,7 +95,7 @@ export class SharedDriver {
     const drivers = [...ofPlatform].filter((each) => each.#isAt(place));
     let driver = drivers.find((each) => each.#hasRoom);
     if (driver === undefined) {
-      driver = new SharedDriver(place, drivers[0]?.openings ?? new Openings(place.platform.scheduler));
+      driver = new SharedDriver(place, drivers[0]?.openings ?? new Openings());
       ofPlatform.add(driver);
     }
     driver.#users++;
