@@ -1,3 +1,4 @@
+import { DAMAGED_RECORDING_TYPE_ID } from '../archive/client/mod.ts';
 import {
   BACKLOG_TYPE_ID,
   BUSY_SERVICE_TYPE_ID,
@@ -193,6 +194,8 @@ const BY_TYPE: Readonly<Record<number, string>> = {
   [SERVICE_COST_TYPE_ID]:
     'The time that the service has recently needed for a byte of the log, in picoseconds; -1 while it is blocked.',
   [SERVICE_READS_TYPE_ID]: 'Bytes of the queries outside the log that the service has answered or dropped.',
+  [DAMAGED_RECORDING_TYPE_ID]:
+    'Exists if the archive has found that the recording in the label has changed on the disk.',
   [Type.SKIP_REQUESTS_TYPE_ID]: 'Requests of `aeron skip` that the driver has received.',
   [Type.TRANSPORT_SECURITY_TYPE_ID]:
     'Unencrypted datagrams that the driver has accepted while its credentials allowed plain text.',

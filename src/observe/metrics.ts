@@ -178,7 +178,7 @@ const MEMBERS = defineMetrics<MemberView>(
       'gauge',
       'unhealthy',
       ({ isAlive, unhealthyReason }) => (isAlive ? Number(unhealthyReason !== undefined) : undefined),
-      '1 while the member has a slow or full disk, a stuck service or a disputed state.',
+      '1 while the member has a slow or full disk, damaged data, a stuck service or a disputed state.',
     ],
     [
       'gauge',

@@ -63,6 +63,7 @@ export { LOCAL_CONTROL_OPTIONS, type LocalArchiveOptions, localArchiveOptions } 
 export type { PersistentSubscriptionState } from './persistent/counters.ts';
 export type { PersistentSubscriptionListener, PersistentSubscriptionOptions } from './persistent/options.ts';
 export { PersistentSubscription } from './persistent/persistent-subscription.ts';
+export { asyncAddDamageCounter, DAMAGED_RECORDING_TYPE_ID, hasDamagedRecording } from './recording-damage.ts';
 export type {
   RecordingDescriptor,
   RecordingDescriptorConsumer,

@@ -20,6 +20,7 @@ import type { ArchiveMarkFile } from './archive-mark-file.ts';
 import { ControlRequests } from './control/control-requests.ts';
 import { type ConnectRequest, ControlSessionAdapter, versionComplaint } from './control/control-session-adapter.ts';
 import { Listings } from './control/listings.ts';
+import { DamagedRecordings } from './damaged-recordings.ts';
 import type { RecordingEventsProxy } from './recording/recording-events-proxy.ts';
 import type { RecordingSession } from './recording/recording-session.ts';
 import { Recordings } from './recording/recordings.ts';
@@ -76,6 +77,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
   private readonly closeHandlerId: number;
   private nextSessionId: number;
   private tickDeadlineNs = Number.NEGATIVE_INFINITY;
+  private readonly damaged: DamagedRecordings;
   private readonly scrubbing: Generator | undefined;
   private scrubTimeMs = 0;
   private areSessionsResting: boolean = false;
@@ -96,8 +98,10 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
         context.recordChecksum === undefined ? undefined : AtomicBuffer.allocate(context.options.fileIoMaxLength),
       isExtensionPrevented: (recording) => deletions.preventsExtending(recording),
     });
+    this.damaged = new DamagedRecordings(context);
     this.replays = new Replays({
       context,
+      onError: this.damaged.onError,
       liveRecording: (recordingId) => this.recordings.session(recordingId),
       isDeletingBeyondEnd: (recording) => deletions.deletesBeyondEndOf(recording),
       addSession,
@@ -114,7 +118,9 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
       sessionLivenessCheckIntervalMs: context.options.sessionLivenessCheckIntervalNs / MILLISECOND_NS,
       eventLog: context.eventLog,
     };
-    this.scrubbing = context.options.recordHashes ? scrub(context) : undefined;
+    this.scrubbing = context.options.recordHashes
+      ? scrub({ ...context, writerOf: (id) => this.recordings.session(id)?.writer, onError: this.damaged.onError })
+      : undefined;
     const { errorHandler } = context;
     this.recorderInvoker = new AgentInvoker(errorHandler, undefined, this.recordings.recorder);
     this.replayerInvoker = new AgentInvoker(errorHandler, undefined, this.replays.replayer);
@@ -156,6 +162,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
     const nowMs = context.clock.epochTimeMs();
     if (workCount === 0 && nowMs >= this.scrubTimeMs) {
       this.scrubTimeMs = nowMs + SCRUB_INTERVAL_MS;
+      this.recordings.flushSums();
       this.scrubbing?.next();
     }
     return workCount;
@@ -181,6 +188,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
     if (!context.isAborted) {
       context.aeron.removeCloseHandler(this.closeHandlerId);
       this.guard(() => this.recordings.close());
+      this.guard(() => this.damaged.close());
       this.guard(() => options.localControlSubscription.close());
       this.guard(() => options.controlSubscription?.close());
       this.guard(() => options.recordingEventsProxy?.close());

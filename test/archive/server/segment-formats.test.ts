@@ -342,11 +342,43 @@ describe('the hashes beside a segment', () => {
     throwsCode(() => waiting.checkAll(K64 + 64), 'DAMAGED_RECORDING');
   });
 
-  it('are compared by an idle archive part by part, except in the segment that is being written', () => {
+  it('cover every byte that a reader gets from an active recording, and hash it once', () => {
+    const disk = new WatchedDisk();
+    disk.create(NAME);
+    const segment = disk.files.open(`${DIR}/${NAME}`, 'r+');
+    const writer = new SegmentSumsWriter();
+    writer.open(disk.files, segment, 0);
+    const open = (live?: SegmentSumsWriter) => SegmentSumsReader.open(disk.files, segment, live)!;
+    const follower = open(writer);
+    const block = AtomicBuffer.allocate(4096);
+    let end = 0;
+    for (; end < K64 + 8192; end += block.capacity) {
+      block.u8.fill(end >> 12);
+      writer.add(block, 0, block.capacity, block.capacity);
+      segment.write(block.u8, 0, block.capacity, end);
+      const check = () => follower.check(block, end, block.capacity, end + block.capacity);
+      assert.deepEqual(disk.during(check, /read/), []);
+    }
+    for (const offset of [40, end - 4]) {
+      const intact = disk.bytesOf(NAME).getInt32(offset);
+      disk.put(NAME, offset, intact ^ 1);
+      throwsCode(() => open(writer).checkAll(end), 'DAMAGED_RECORDING');
+      disk.put(NAME, offset, intact);
+    }
+    writer.flush();
+    writer.abandon();
+    open().checkAll(end);
+    disk.put(NAME, end - 4, 0);
+    throwsCode(() => open().checkAll(end), 'DAMAGED_RECORDING');
+    throwsCode(() => writer.open(disk.files, segment, end + 4096), 'DAMAGED_RECORDING');
+  });
+
+  it('are compared by an idle archive part by part, also in the segment that is being written', () => {
     const { disk, catalog, context } = archiveParts();
     const recording = disk.record([FULL, FULL, 32], { recordHashes: true });
+    const writer = { writtenPosition: 2 * K64 + 64 };
     const round = (length: number) => {
-      const steps = scrub(context as never);
+      const steps = scrub({ ...context, writerOf: () => writer, onError: () => {} } as never);
       const reads = Array.from({ length }, () =>
         disk
           .during(() => steps.next(), /read .*sums/)
@@ -362,7 +394,7 @@ describe('the hashes beside a segment', () => {
     catalog.addNewRecording(recording);
     assert.deepEqual(round(7), [first, second, '', last, '', '', first]);
     catalog.setStopPosition(0, -1);
-    assert.deepEqual([round(6), disk.errors], [[first, second, '', '', '', first], []]);
+    assert.deepEqual([round(7), disk.errors], [[first, second, '', last, '', '', first], []]);
     disk.put(NAME, 40, 0);
     round(1);
     assert.match(disk.errors.join(), /offset 0 to 65536 .* is not what was recorded/);

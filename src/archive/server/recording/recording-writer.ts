@@ -63,13 +63,13 @@ export interface RecordingWriterOptions {
  */
 export class RecordingWriter {
   readonly recordingId: number;
+  readonly sums: SegmentSumsWriter | undefined;
   private readonly options: RecordingWriterOptions;
   private readonly platform: Platform;
   private readonly segmentLength: number;
   private readonly checksum: Checksum | undefined;
   private readonly checksumBuffer: AtomicBuffer | undefined;
   private readonly note: SegmentNoteWriter;
-  private readonly sums: SegmentSumsWriter | undefined;
   /** undefined at sync level 0. */
   private readonly groups: GroupSync | undefined;
   private segmentBasePosition: number;
@@ -117,6 +117,11 @@ export class RecordingWriter {
   /** Everything before this position may be acknowledged. */
   get position(): number {
     return this.segmentBasePosition + this.safeOffset;
+  }
+
+  /** The end of the data in the files, which may not be durable yet. */
+  get writtenPosition(): number {
+    return this.closed ? this.position : this.segmentBasePosition + this.segmentOffset;
   }
 
   get isClosed(): boolean {
@@ -221,6 +226,17 @@ export class RecordingWriter {
       change(this.segmentBasePosition + this.segmentOffset);
     } finally {
       this.reopenSums();
+    }
+  }
+
+  /** Writes the latest hashes, so that they survive a kill. After a failure, they stay in memory. */
+  flushSums(): void {
+    try {
+      this.sums?.flush();
+    } catch (error) {
+      if (!(error instanceof PlatformError)) {
+        throw error;
+      }
     }
   }
 

@@ -94,6 +94,13 @@ export class Recordings {
     return this.sessions.get(recordingId);
   }
 
+  /** See `RecordingWriter.flushSums`. */
+  flushSums(): void {
+    for (const { writer } of this.sessions.values()) {
+      writer.flushSums();
+    }
+  }
+
   /** The subscriptions that the driver has added, in the order of the requests. */
   activeSubscriptions(): Subscription[] {
     return [...this.byKey.values()].flatMap(({ subscription }) => subscription ?? []);

@@ -5,6 +5,7 @@ import type { Platform } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../protocol/internal.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../client/mod.ts';
 import type { LimitPosition } from '../recording/recording-session.ts';
+import type { RecordingWriter } from '../recording/recording-writer.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 import { hasValidChecksum, isFrameLength, SegmentReader } from '../segments/segment-reader.ts';
 import type { ControlSession } from '../sessions/control-session.ts';
@@ -43,6 +44,9 @@ export interface ReplaySessionParameters {
   readonly checksum: Checksum | undefined;
   readonly onRead: (bytes: number, timeNs: number) => void;
   readonly eventLog?: ArchiveEventLog | undefined;
+  /** That of the recording, if it is active. */
+  readonly writer?: RecordingWriter | undefined;
+  readonly onError?: ((recordingId: number, error: unknown) => void) | undefined;
 }
 
 /**
@@ -79,7 +83,7 @@ export class ReplaySession implements Session {
     this.publication = parameters.publication;
     this.buffer = parameters.buffer;
     this.startPosition = recording.startPosition;
-    this.reader = new SegmentReader(platform.files, archiveDir, recording, replayPosition);
+    this.reader = new SegmentReader(platform.files, archiveDir, recording, replayPosition, parameters.writer?.sums);
     this.stopPosition = parameters.stopPosition;
     this.replayLimit = replayPosition + parameters.replayLength;
     this.connectDeadlineMs = parameters.clock.epochTimeMs() + parameters.connectTimeoutMs;
@@ -120,6 +124,7 @@ export class ReplaySession implements Session {
         workCount += this.replay();
       }
     } catch (error) {
+      this.parameters.onError?.(this.recordingId, error);
       throw this.fail(error);
     } finally {
       if (this.currentState === 'INACTIVE') {
@@ -292,9 +297,9 @@ export class ReplaySession implements Session {
     if (available <= 0) {
       return 0;
     }
-    const { fileIoMaxLength, recording } = this.parameters;
+    const { fileIoMaxLength, recording, writer } = this.parameters;
     // The limit of a replay may come before the end of its recording.
-    const recordedEnd = Math.max(this.stopPosition, recording.stopPosition);
+    const recordedEnd = Math.max(this.stopPosition, recording.stopPosition, writer?.writtenPosition ?? 0);
     const length = this.reader.read(this.buffer, Math.min(available, fileIoMaxLength), recordedEnd);
     if (length < HEADER_LENGTH) {
       throw this.failure(`unexpected end of recording at position=${this.framePosition(0)}`);

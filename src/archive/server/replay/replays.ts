@@ -5,6 +5,7 @@ import { ArchiveError, ArchiveErrorCode, REPLAY_ALL_AND_FOLLOW, REPLAY_ALL_AND_S
 import type { ArchiveContext } from '../archive-context.ts';
 import { LimitCounter } from '../recording/limit-counter.ts';
 import type { LimitPosition } from '../recording/recording-session.ts';
+import type { RecordingWriter } from '../recording/recording-writer.ts';
 import { checkIsKnown } from '../recording/recordings.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 import type { ControlSession } from '../sessions/control-session.ts';
@@ -40,7 +41,9 @@ export interface ReplayRequest {
 export interface ReplaysOptions {
   readonly context: ArchiveContext;
   /** The position of an active recording; undefined for any other. */
-  readonly liveRecording: (recordingId: number) => LimitPosition | undefined;
+  readonly liveRecording: (recordingId: number) => (LimitPosition & { readonly writer?: RecordingWriter }) | undefined;
+  /** Called with an error that has ended a replay. */
+  readonly onError?: (recordingId: number, error: unknown) => void;
   /** Whether segments after the stop position of a recording are being deleted. */
   readonly isDeletingBeyondEnd: (recording: RecordingSummary) => boolean;
   readonly addSession: (session: Session) => void;
@@ -256,6 +259,8 @@ export class Replays {
       buffer: this.buffer,
       checksum: context.replayChecksum,
       onRead: this.replayer.onTransferred,
+      writer: this.options.liveRecording(recording.recordingId)?.writer,
+      onError: this.options.onError,
       eventLog: context.eventLog,
     });
     this.sessions.set(session.sessionId, session);

@@ -4,7 +4,7 @@ import { DataHeaderFlyweight, FrameDescriptor, LogBufferDescriptor } from '../..
 import type { RecordingSummary } from '../recording-summary.ts';
 import { isErased } from './erased-prefix.ts';
 import { segmentBaseOf, segmentFileName, segmentFilePath } from './segment-files.ts';
-import { SegmentSumsReader } from './segment-sums.ts';
+import { SegmentSumsReader, type SegmentSumsWriter } from './segment-sums.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
 
@@ -39,9 +39,20 @@ export class SegmentReader {
   private currentPosition: number;
   private file: OpenFile | undefined;
   private sums: SegmentSumsReader | undefined;
+  private readonly liveSums: SegmentSumsWriter | undefined;
 
-  /** @param position where a frame starts */
-  constructor(files: FileSystem, archiveDir: string, recording: ReadableRecording, position: number) {
+  /**
+   * @param position where a frame starts
+   * @param liveSums the latest hashes of an active recording
+   */
+  constructor(
+    files: FileSystem,
+    archiveDir: string,
+    recording: ReadableRecording,
+    position: number,
+    liveSums?: SegmentSumsWriter,
+  ) {
+    this.liveSums = liveSums;
     this.files = files;
     this.archiveDir = archiveDir;
     this.recording = recording;
@@ -74,7 +85,7 @@ export class SegmentReader {
       return false;
     }
     this.file = this.files.open(path, 'r');
-    this.sums = SegmentSumsReader.open(this.files, this.file);
+    this.sums = SegmentSumsReader.open(this.files, this.file, this.liveSums);
     return true;
   }
 

@@ -7,9 +7,9 @@ import { SUMS_SUFFIX } from './segment-files.ts';
  * Hashes of what was recorded, in a file beside each segment file: `7-131072.rec.sums`. With them, a replay notices
  * data that has changed on the disk. Upstream's archive and tools do not look at these files.
  *
- * The file has an entry for each 64 KiB of the segment. Sixteen are written at once, or fewer when the recording stops:
- * while the device syncs, each write may have to wait. After an archive was killed, the next writer adds the missing
- * entries.
+ * The file has an entry for each 64 KiB of the segment. Sixteen are written at once, or fewer once a second and when the
+ * recording stops: while the device syncs, each write may have to wait. Meanwhile, readers get them from the writer. After an
+ * archive was killed, the next writer adds the missing entries.
  *
  *      0   int32   hash of the data from the beginning of the 64 KiB to `end`
  *      4   int32   end, relative to the beginning of the segment
@@ -43,6 +43,8 @@ export class SegmentSumsWriter {
   private file: OpenFile | undefined;
   /** Everything before this offset of the segment is in the hashes. */
   private end = 0;
+  /** The value of `end` at the last `flush`. */
+  private flushedEnd = 0;
 
   /**
    * Switches to the next segment file, which is written starting at `offset`.
@@ -54,9 +56,7 @@ export class SegmentSumsWriter {
     const file = files.open(path, files.exists(path) ? 'r+' : 'wx+');
     this.file = file;
     const from = offset - (offset % PART_LENGTH);
-    const recordedEnd = readEntry(file, this.entry, from);
-    const recordedHash = this.entry.getInt32(0);
-    if (recordedEnd > offset || file.length() > entryOffset(from) + ENTRY_LENGTH) {
+    if (readEntry(file, this.entry, from) > offset || file.length() > entryOffset(from) + ENTRY_LENGTH) {
       // The hashes of data that was cut off must not come back after a power failure, beside what follows now.
       file.truncate(entryOffset(from));
       file.sync(true);
@@ -71,13 +71,29 @@ export class SegmentSumsWriter {
     }
     this.hash.reset();
     while (this.end < offset) {
-      const length = Math.min(PART_LENGTH, offset - this.end);
-      segment.read(scratch.u8, 0, length, this.end);
+      const start = this.end;
+      const length = Math.min(PART_LENGTH, offset - start);
+      const hashedLength = readEntry(file, this.entry, start) - start;
+      segment.read(scratch.u8, 0, length, start);
+      if (hashedLength > 0 && hashBlock(scratch, 0, hashedLength) !== this.entry.getInt32(0)) {
+        throw damaged(segment, start, start + hashedLength);
+      }
       this.addBytes(scratch, 0, length);
     }
-    if (offset > from && recordedEnd === offset && recordedHash !== this.hash.value) {
-      throw damaged(segment, from, offset);
+  }
+
+  /**
+   * Reads the entry of the 64 KiB that begin at `from` into `entry`, if it is newer here than in the file. Returns the end of
+   * the data that it covers; otherwise 0.
+   */
+  recall(path: string, entry: AtomicBuffer, from: number): number {
+    const { end, entries, entryCount } = this;
+    const index = entryCount - (entryOffset(end) - entryOffset(from)) / ENTRY_LENGTH;
+    if (this.file?.path !== path || from >= end || index < 0) {
+      return 0;
     }
+    entry.putInt32(0, index === entryCount ? this.hash.value : entries.getInt32(index * ENTRY_LENGTH));
+    return Math.min(end, from + PART_LENGTH);
   }
 
   /** Adds a block that is written: `storedLength` bytes, which stand for `length`. @throws PlatformError */
@@ -88,13 +104,20 @@ export class SegmentSumsWriter {
     }
   }
 
-  /** Writes the hash of the last part, and closes the file. @throws PlatformError */
+  /** Writes all hashes, including that of the incomplete last part. @throws PlatformError */
+  flush(): void {
+    const { end, entries, entryCount, hash } = this;
+    if (end !== this.flushedEnd) {
+      putEntry(entries, entryCount * ENTRY_LENGTH, hash.value, end);
+      this.writeEntries(entryCount + Math.sign(end % PART_LENGTH));
+      this.flushedEnd = end;
+    }
+  }
+
+  /** Writes all hashes, and closes the file. @throws PlatformError */
   close(): void {
     try {
-      if (this.end % PART_LENGTH > 0) {
-        this.addEntry();
-      }
-      this.writeEntries();
+      this.flush();
     } finally {
       this.abandon();
     }
@@ -106,6 +129,7 @@ export class SegmentSumsWriter {
     this.file = undefined;
     this.entryCount = 0;
     this.end = 0;
+    this.flushedEnd = 0;
   }
 
   private addBytes(source: AtomicBuffer, offset: number, length: number): void {
@@ -126,12 +150,12 @@ export class SegmentSumsWriter {
     putEntry(entries, this.entryCount * ENTRY_LENGTH, hash.value, end);
     this.entryCount++;
     if (this.entryCount === BATCH) {
-      this.writeEntries();
+      this.writeEntries(BATCH);
     }
   }
 
-  private writeEntries(): void {
-    const length = this.entryCount * ENTRY_LENGTH;
+  private writeEntries(count: number): void {
+    const length = count * ENTRY_LENGTH;
     if (length > 0) {
       this.file!.write(this.entries.u8, 0, length, entryOffset(this.end - 1) + ENTRY_LENGTH - length);
       this.entryCount = 0;
@@ -146,16 +170,25 @@ export class SegmentSumsReader {
   private readonly entry = AtomicBuffer.allocate(ENTRY_LENGTH);
   /** All parts that begin before this offset were compared. */
   private comparedEnd = 0;
+  private readonly writer: SegmentSumsWriter | undefined;
+  /** The hash of the next part up to `hashedEnd`, so that following a live recording hashes each byte only once. */
+  private readonly hash: BlockHash = new BlockHash();
+  private hashedEnd = 0;
 
-  private constructor(segment: OpenFile, file: OpenFile) {
+  private constructor(segment: OpenFile, file: OpenFile, writer: SegmentSumsWriter | undefined) {
     this.segment = segment;
     this.file = file;
+    this.writer = writer;
   }
 
-  /** Returns undefined when the segment has no hashes. @throws PlatformError */
-  static open(files: FileSystem, segment: OpenFile): SegmentSumsReader | undefined {
+  /**
+   * Returns undefined when the segment has no hashes.
+   * @param writer that of the recording, if it is active
+   * @throws PlatformError
+   */
+  static open(files: FileSystem, segment: OpenFile, writer?: SegmentSumsWriter): SegmentSumsReader | undefined {
     const path = segment.path + SUMS_SUFFIX;
-    return files.exists(path) ? new SegmentSumsReader(segment, files.open(path, 'r')) : undefined;
+    return files.exists(path) ? new SegmentSumsReader(segment, files.open(path, 'r'), writer) : undefined;
   }
 
   /**
@@ -166,16 +199,23 @@ export class SegmentSumsReader {
   check(buffer: AtomicBuffer, offset: number, length: number, end: number): void {
     const first = Math.max(this.comparedEnd, offset - (offset % PART_LENGTH));
     for (let from = first; from < offset + length; from += PART_LENGTH) {
-      const to = readEntry(this.file, this.entry, from);
+      const recalled = this.writer?.recall(this.file.path, this.entry, from) ?? 0;
+      const to = recalled || readEntry(this.file, this.entry, from);
       if (to > end || (to === 0 && from + PART_LENGTH > end)) {
         // The hash is of data that was truncated since, or follows when this part is complete.
         return;
       }
-      const isInBuffer = from >= offset && to <= offset + length;
-      if (to > 0 && this.hashOf(from, to, isInBuffer ? buffer : undefined, from - offset) !== this.entry.getInt32(0)) {
-        throw damaged(this.segment, from, to);
+      const expected = this.entry.getInt32(0);
+      if (to > 0 && this.hashOf(from, to, buffer, offset, length) !== expected) {
+        // A purge may have erased the beginning of the part since that was hashed.
+        this.hashedEnd = from;
+        if (this.hashOf(from, to, buffer, offset, length) !== expected) {
+          throw damaged(this.segment, from, to);
+        }
       }
-      this.comparedEnd = from + PART_LENGTH;
+      if (recalled % PART_LENGTH === 0) {
+        this.comparedEnd = from + PART_LENGTH;
+      }
     }
   }
 
@@ -195,12 +235,21 @@ export class SegmentSumsReader {
     this.file.close();
   }
 
-  private hashOf(from: number, to: number, buffer: AtomicBuffer | undefined, bufferOffset: number): number {
-    if (buffer !== undefined) {
-      return hashBlock(buffer, bufferOffset, to - from);
+  /** @param buffer has `length` bytes of the segment from `offset` */
+  private hashOf(from: number, to: number, buffer: AtomicBuffer, offset: number, length: number): number {
+    if (this.hashedEnd <= from || this.hashedEnd > to) {
+      this.hash.reset();
+      this.hashedEnd = from;
     }
-    this.segment.read(scratch.u8, 0, to - from, from);
-    return hashBlock(scratch, 0, to - from);
+    const start = this.hashedEnd;
+    if (start >= offset && to <= offset + length) {
+      this.hash.add(buffer, start - offset, to - start);
+    } else if (start < to) {
+      this.segment.read(scratch.u8, 0, to - start, start);
+      this.hash.add(scratch, 0, to - start);
+    }
+    this.hashedEnd = to;
+    return this.hash.value;
   }
 }
 
@@ -264,6 +313,6 @@ function damaged(segment: OpenFile, from: number, to: number): AeronError {
   return new AeronError(
     'DAMAGED_RECORDING',
     `the data from offset ${from} to ${to} of ${segment.path} is not what was recorded; restore the file from a copy, together ` +
-      `with ${segment.path}${SUMS_SUFFIX}; a member of a cluster can also start with empty directories, and copy everything`,
+      `with ${segment.path}${SUMS_SUFFIX}; a member of a cluster can also copy the data of its leader`,
   );
 }
