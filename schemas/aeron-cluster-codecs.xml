@@ -788,4 +788,17 @@
     <field name="memberId" id="2" type="int32" description="Member id of the sender"/>
     <field name="backlogMs" id="3" type="int32" description="Time that its services need for the committed log"/>
   </sbe:message>
+
+  <sbe:message name="MemberSums" id="30023" description="Running checksums of a service, which consensus modules pass on to the services of other members">
+    <field name="askFrom" id="1" type="logPosition_t" description="Start of a range for which the sender wants more sums"/>
+    <field name="askTo" id="2" type="logPosition_t" description="Its end; 0 for none"/>
+    <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
+    <field name="memberCount" id="4" type="int32" description="Number of voters, from the consensus module of the receiver"/>
+    <group name="sums" id="5" description="In log order" dimensionType="groupSizeEncoding">
+      <field name="logPosition" id="6" type="logPosition_t" description="End of an entry"/>
+      <field name="log" id="7" type="int32" description="Sum of the hashes of the entries since the service started"/>
+      <field name="results" id="8" type="int32" description="Sum of the hashes of their results"/>
+      <field name="gaps" id="9" type="int32" description="Number of entries whose results are unknown"/>
+    </group>
+  </sbe:message>
 </sbe:messageSchema>

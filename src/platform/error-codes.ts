@@ -355,7 +355,7 @@ export const ERROR_CODES = {
     'Fix the callback that the message names. `cause` has the original error.',
   ],
   FALLEN_BEHIND: [
-    'The leader has purged the log that this member lacks, or other code has answered it. This is the cause of its termination.',
+    'The leader has purged the log that this member lacks, other code has answered it, or its own copy is damaged. This is the cause of its termination.',
     'Restart the member, which then copies a snapshot. `serve` and `serveMember` do so automatically.',
   ],
   FORBIDDEN_CALL: [
@@ -399,7 +399,7 @@ export const ERROR_CODES = {
     'Use a new key for each new call, and repeat a call exactly as it was.',
   ],
   IDENTITY_MISMATCH: [
-    'The data belongs to another cluster or timeline: a wrong volume, or one from before a restore.',
+    'The data belongs to another cluster or history: a wrong volume, one from before a restore, or a disk that was rolled back.',
     'Use the right directory, or move this one aside and start with an empty one.',
   ],
   ILLEGAL_STATE: [
@@ -635,7 +635,7 @@ export const ERROR_CODES = {
     'Stop replays that are no longer read, or raise `aeron.archive.max.concurrent.replays`.',
   ],
   MEMBERS_DIFFER: [
-    'The service of one member has behaved differently from the others, although they have the same log.',
+    'The service of one member has had other results than the others, or has been given another log.',
     'The message says which member is wrong, if that is known. See [When members differ](../operate/divergence.md).',
   ],
   MEMORY_FULL: [

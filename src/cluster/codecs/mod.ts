@@ -77,3 +77,4 @@ export * from './extension-failures.ts';
 export * from './stop-notice.ts';
 export * from './limit-ingress.ts';
 export * from './member-backlog.ts';
+export * from './member-sums.ts';

@@ -22,6 +22,7 @@ import { REPORTS_PER_UNIT } from './core/health-reports.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { MemberBase } from './member/member-base.ts';
 import type { MemberCore } from './member/member-core.ts';
+import type { SelfRepair } from './member/self-repair.ts';
 import {
   BACKLOG_REPORT_LENGTH,
   encodeBacklogReport,
@@ -43,6 +44,7 @@ interface HealthMonitorParts extends MemberBase {
   readonly clients: ClientSide;
   readonly logSide: LogSide;
   readonly peers: PeerSide;
+  readonly repair: SelfRepair;
 }
 
 /** Passes the measurements of this member to the core, and publishes the verdict to peers, operators and clients. */
@@ -55,6 +57,7 @@ export class HealthMonitor {
     elapsedNs: 0,
     servicePosition: NULL_VALUE,
     isServiceUnavailable: false,
+    isDamaged: false,
     canVote: false,
   };
   readonly #backlog: BacklogCheck = { type: 'backlogCheck', backlogNs: 0, nsPerByte: 0 };
@@ -73,7 +76,7 @@ export class HealthMonitor {
 
   /** Call this about every 10 ms. */
   poll(): void {
-    const { clients, core, logSide, peers } = this.#p;
+    const { clients, core, logSide, peers, repair } = this.#p;
     const { health } = core;
     const nowNs = this.#clock.nanoTime();
     const serviceReason = logSide.services.unavailableReason ?? this.#p.extension?.health.reason;
@@ -81,6 +84,8 @@ export class HealthMonitor {
     this.#check.servicePosition =
       core.isInElection || logSide.services.joinedLog === undefined ? NULL_VALUE : logSide.serviceLog.position;
     this.#check.isServiceUnavailable = serviceReason !== undefined;
+    repair.poll(nowNs);
+    this.#check.isDamaged = repair.isDamaged;
     this.#check.canVote = peers.admission.right.obstacle === undefined;
     this.#checkedNs = nowNs;
     core.step(this.#check);

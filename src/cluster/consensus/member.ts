@@ -1,4 +1,4 @@
-import type { Procedure } from '../../agrona/internal.ts';
+import type { AeronError, Procedure } from '../../agrona/internal.ts';
 import type { RecordingSignalEvent } from '../../archive/client/mod.ts';
 import { openClusterEventLog } from '../../events/mod.ts';
 import { ActionPerformer } from './actions/action-performer.ts';
@@ -11,6 +11,7 @@ import { ControlToggles } from './handlers/control-toggles.ts';
 import { HealthMonitor } from './health-monitor.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { RecordingCopier } from './log/recording-copier.ts';
+import { TermMarks } from './log/term-marks.ts';
 import { validateRecordingLog } from './log/validate-recording-log.ts';
 import { ChangeRequests } from './member/change-requests.ts';
 import { Compatibility } from './member/compatibility.ts';
@@ -23,8 +24,10 @@ import { MemberCore } from './member/member-core.ts';
 import { ModuleState } from './member/module-state.ts';
 import { ProcedureQueue } from './member/procedure-queue.ts';
 import { Roster } from './member/roster.ts';
+import { SelfRepair } from './member/self-repair.ts';
 import { StopSnapshot } from './member/stop-snapshot.ts';
 import { MemberRounds } from './member-rounds.ts';
+import { SumsRelay } from './peers/sums-relay.ts';
 import type { Resources } from './resources.ts';
 import { ServicePositions } from './services/service-positions.ts';
 import { ClientSide } from './sides/client-side.ts';
@@ -110,7 +113,17 @@ export class Member {
         sessions: () => clients.sessions,
         logSide: () => logSide,
       });
-    const base = { ...shared, extension, reads };
+    const sums: SumsRelay = new SumsRelay({
+      ...shared,
+      toService: connections.servicePublication,
+      toMember: (id, buffer, length) => peers.links.offer(id, buffer, length),
+    });
+    const marks = new TermMarks(context.platform.files, context.directory, recordingLog);
+    const checkTerm = (logPosition: number, timestamp: bigint): AeronError | undefined => {
+      marks.add(logPosition, timestamp);
+      return peers.admission.forkFrom(core.followedMemberId);
+    };
+    const base = { ...shared, extension, reads, sums, marks, checkTerm };
     const clients = new ClientSide(base, resources, publisher);
     const logSide = new LogSide(base, resources, connections, {
       core,
@@ -221,6 +234,7 @@ export class Member {
       recover: () => recover({ ...files, snapshotListener: logSide.handler, replicated, services, counters }),
     });
     const disk = new DiskRoom(context, report);
+    const repair = new SelfRepair({ ...files, admission, core, failures });
     this.rounds = new MemberRounds({
       ...base,
       core,
@@ -233,7 +247,16 @@ export class Member {
         backlog: logSide.backlog,
         positions: new ServicePositions(aeron.countersReader, services, context.logStreamId),
       }),
-      health: new HealthMonitor({ ...base, aeron, backlogCounter: counters.backlog, core, clients, logSide, peers }),
+      health: new HealthMonitor({
+        ...base,
+        aeron,
+        backlogCounter: counters.backlog,
+        core,
+        clients,
+        logSide,
+        peers,
+        repair,
+      }),
       purger: new Purger({ ...files, core, snapshotCount: counters.snapshotCount, disk, background, failures }),
       archive,
       clients,

@@ -89,6 +89,8 @@ export function mirrorIdentity(directory: MemberDirectory): void {
  */
 export function beginTimeline(source: MemberDirectory, target: MemberDirectory, forkPosition: number): void {
   const { cluster, timeline, ancestors, sbe } = readIdentityRecord(source);
+  // Any member may start from it.
+  target.replace('member-id', undefined);
   const isMarked = timeline === undefined && ancestors.at(-1)?.forkPosition === forkPosition;
   const all = isMarked ? ancestors : [...ancestors, { timeline: timeline ?? UNNAMED, forkPosition }];
   writeIdentity(target, {

@@ -31,6 +31,12 @@ const FILES = {
   'identity.json': 'clusterDir',
   /** A second copy, from which a member repairs `identity.json`. */
   'identity.copy': 'clusterDir',
+  /** The id of the member whose votes and log these are. */
+  'member-id': 'clusterDir',
+  /** The `TermMark`s of the latest terms. Not synced. */
+  'term-marks': 'clusterDir',
+  /** A `RepairNote`. */
+  'needs-repair': 'clusterDir',
   /** Exists if the service has needed the SBE rules of its cluster while they were unknown. */
   'guessed-sbe-rules': 'clusterDir',
   /** The latest member list of the log, once the members have changed. Elections go by the log itself. */

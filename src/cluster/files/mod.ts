@@ -48,6 +48,7 @@ export { NodeStateFile } from './node-state-file.ts';
 export { RecordingLog } from './recording-log.ts';
 export {
   CONSENSUS_MODULE_SERVICE_ID,
+  decodeEntry,
   type Entry,
   type EntryFields,
   EntryType,
@@ -57,6 +58,7 @@ export {
   timestampMs,
 } from './recording-log-entry.ts';
 export type { RecordingExtent, RecordingLookUp, RecoveryLog, RecoveryPlan, Snapshot } from './recovery-plan.ts';
+export { type RepairNote, readRepairNote, writeRepairNote } from './repair-note.ts';
 export { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 export { addSkippedCalls } from './skipped-calls.ts';
 export {

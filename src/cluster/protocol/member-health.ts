@@ -11,4 +11,6 @@ export const HEALTH_REASONS = {
   'stuck service': 'its service has stalled while those of the other members continue; restart it if this lasts',
   unresponsive: 'its followers did not hear from it in time; check its disk, CPU and network, and for slow handlers',
   'full disk': 'its disk is full; free space there',
+  'damaged data':
+    'its log or its latest snapshot is damaged; it restarts and copies the data of the leader when the others can serve without it',
 } as const;

@@ -94,7 +94,9 @@ export {
   timeUnitName,
   timeUnitOf,
 } from './snapshot-marks.ts';
+export { decodeSumsReport, encodeSumsReport, MAX_REPORTED_SUMS, type Sums, type SumsReport } from './sums-report.ts';
 export { getTimerOrigin, putTimerOrigin, TIMER_ORIGIN_LENGTH, type TimerOrigin } from './timer-origin.ts';
 export { putTrailer, readTrailer } from './trailer.ts';
 export { describeUnconfirmedStop, findUnconfirmedStop } from './unconfirmed-stop.ts';
+export { type Wrong, whoIsWrong } from './verdict.ts';
 export { CLIENT_PROTOCOL_MAJOR_VERSION, CONSENSUS_PROTOCOL_VERSION, PROTOCOL_SEMANTIC_VERSION } from './versions.ts';

@@ -16,6 +16,8 @@ import { unguarded } from '../../platform/guard/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole, SESSION_HEADER_LENGTH, SNAPSHOT_FOLLOWS } from '../protocol/mod.ts';
 import type { ClusteredService } from './api/clustered-service.ts';
+import { EntrySums } from './comparison/entry-sums.ts';
+import { MemberComparison } from './comparison/member-comparison.ts';
 import { CommitPosition } from './consensus-module/commit-position.ts';
 import { ConsensusModuleProxy } from './consensus-module/consensus-module-proxy.ts';
 import { type ActiveLog, type ConsensusModuleListener, ServiceAdapter } from './consensus-module/service-adapter.ts';
@@ -58,6 +60,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
   readonly roleName: string;
   readonly reads: PendingReads;
   readonly inputs: AgentInputs;
+  readonly comparison: MemberComparison | undefined;
   private readonly resources: ContainerResources;
   private readonly aeron: Aeron;
   private readonly aeronInvoker: AgentInvoker;
@@ -123,6 +126,9 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       resources.readsCounter,
     );
     this.cluster.reads = this.reads;
+    const sums = options.serviceId === 0 ? new EntrySums() : undefined;
+    this.cluster.sums = sums;
+    this.comparison = sums && new MemberComparison(this.cluster, this.consensusModuleProxy, sums);
     this.acks = new ServiceAcks(this.cluster, this.consensusModuleProxy, resources.errorHandler);
     this.snapshots = new ServiceSnapshots(this.cluster, service, resources.archiveOptions);
     this.logHandler = new ServiceLogHandler({
@@ -131,7 +137,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       errorHandler: resources.errorHandler,
       takeSnapshot: (...request) => this.takeSnapshot(...request),
     });
-    this.logAdapter = new BoundedLogAdapter(this.logHandler, options.logFragmentLimit, this.reads);
+    this.logAdapter = new BoundedLogAdapter(this.logHandler, options.logFragmentLimit, this.reads, sums);
   }
 
   onStart(): void {
@@ -218,6 +224,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     if (this.checkForClockTick(nowNs)) {
       workCount += this.pollConsensusModule();
       this.handlerTimes?.tick();
+      this.comparison?.poll(nowNs);
     }
     this.reachedPosition = NULL_POSITION;
     const logCount = this.join === undefined ? this.pollLog(nowNs) : this.pollJoin(this.join);
@@ -254,6 +261,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       return 0;
     }
     resources.dutyCycleTracker.update(this.nanoTime());
+    cluster.sums?.start(cluster.logPosition);
     this.isServiceActive = true;
     return 1;
   }
@@ -486,6 +494,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
   /** Takes a snapshot, or lets a copy of the service do so, and reports the result to the consensus module. */
   private takeSnapshot(logPosition: number, leadershipTermId: number, mayContinue: boolean): void {
     const { snapshotDuration } = this.resources;
+    this.cluster.sums?.onSnapshot();
     if (mayContinue && this.laterSnapshot !== undefined) {
       this.acks.send(logPosition, NULL_VALUE);
       return;

@@ -1,10 +1,10 @@
-import { AeronError, messageOf } from '../../agrona/internal.ts';
+import { AeronError } from '../../agrona/internal.ts';
 import { lengthOf, type MessageBytes } from '../../client/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
-import { ClusterEvent } from '../protocol/mod.ts';
 import type { ClientSession } from './api/client-session.ts';
 import type { Cluster } from './api/cluster.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
+import { droppedReply } from './state/session-replies.ts';
 
 /**
  * Sends a message to a client without blocking. Under back pressure a copy waits for room, in order: up to 32 MiB for
@@ -28,15 +28,14 @@ export function sendReply(cluster: Cluster, session: ClientSession | undefined, 
       throw error;
     }
     const { errorHandler } = cluster instanceof ServiceCluster ? cluster : cluster.aeron.context;
-    const text = `a reply is too long for the egressChannel of its client: ${messageOf(error)}`;
-    unguarded(() => errorHandler(new ClusterEvent(text)));
+    unguarded(() => errorHandler(droppedReply(error)));
   }
 }
 
 /**
  * Sends the first `length` bytes of a message, or queues them until the client has room. Returns false if it did neither.
  * @param limit the number of bytes that may already wait for this client, if less than usual
- * @throws as `ClientSession.offer`
+ * @throws AeronError MESSAGE_TOO_LONG, only on the leader; as `ClientSession.offer`
  */
 export function queueReply(
   cluster: Cluster,

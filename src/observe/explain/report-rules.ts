@@ -58,6 +58,26 @@ const KINDS: readonly Kind[] = [
     },
   },
   {
+    cause: 'different logs',
+    isOfService: true,
+    pattern: /have committed different logs|has committed another log than|differs from members? [\d, ]+ in its log/,
+    explain: (_, who) => `${who} has committed another log than other members`,
+    advice:
+      'Keep the data of all members: each may have the only copy of calls that were answered. See "A member cannot follow" in ' +
+      'docs/operate/troubleshooting.md.',
+    lasts: keepsOut,
+  },
+  {
+    cause: 'different results',
+    isOfService: true,
+    pattern: /differs from (members? [\d, ]+) in its replies, .*, (first [^;]+)/,
+    explain: ([, others, where], who) => `the service of ${who} has had other results than on ${others}, ${where}`,
+    advice:
+      'A failover can change what clients have seen. Give all members the same code, settings and files, and restart those that ' +
+      'had others. See "When members differ" in docs/aeron/changing-the-code.md.',
+    lasts: isRepeated,
+  },
+  {
     cause: 'full disk',
     pattern: /no space\b|ENOSPC|No space left on device|low storage threshold=/,
     explain: (_, who) => `${who} has no space left on its disk`,

@@ -31,6 +31,8 @@ export const RULES: readonly Rule[] = [
   { cause: 'unreadable files', severity: 'error', onMachine: findUnreadableFiles },
   { cause: 'version mismatch', severity: 'error' },
   { cause: 'other history', severity: 'error' },
+  { cause: 'different logs', severity: 'error' },
+  { cause: 'different results', severity: 'warning' },
   { cause: 'full disk', severity: 'error', topic: 'archive' },
   { cause: 'filling disk', severity: 'warning', topic: 'archive', onMachine: findLowDisks },
   { cause: 'broken disk', severity: 'error', topic: 'archive' },

@@ -126,10 +126,10 @@ describe('a restarted member', () => {
   it('keeps its committed entries when the others were rolled back', async () => {
     const three = new Operated();
     const [a, b, c] = await three.begin();
-    const before = three.save(b);
+    const before = [three.save(b), three.save(c)];
     await three.add(10);
     a.kill();
-    three.load(before, [b, c]);
+    [b, c].forEach((member, i) => void three.load(before[i]!, [member]));
     three.start(b, c);
     await three.caughtUp(b, c);
     three.start(a);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { KIB, MIB } from '../../../src/agrona/internal.ts';
+import { verifiedService } from '../../../src/cluster/service/mod.ts';
 import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import { LOG_PORT } from '../../../src/simulation/member-components.ts';
 import type { SimulatedMember } from '../../../src/simulation/mod.ts';
@@ -49,6 +50,12 @@ const leaveFree = ({ disk }: SimulatedMember, length: number) =>
 const garble = ({ host }: SimulatedMember, path: string) =>
   onHost(host, ({ files }) => files.writeWhole(path, files.readWhole(path).slice().fill(0x55, 0, 48)));
 
+const greeting = (text: string) =>
+  verifiedService(
+    { onSessionOpen: (session) => void session.offer(Buffer.from(text)), onSessionMessage() {} },
+    { code: 'a' },
+  );
+
 export const REMEDIES: readonly Remedy[] = [
   [
     'suspended cluster',
@@ -81,17 +88,51 @@ export const REMEDIES: readonly Remedy[] = [
     },
   ],
   [
+    'different logs',
+    healthy(),
+    async ({ cluster, stage, members: [first, ahead, rolledBack] }) => {
+      const old = stage.world.host('old disk', { addresses: ['10.0.9.1'] });
+      await stage.pass(1);
+      copyMember(rolledBack.host, old);
+      first.kill();
+      await stage.leader();
+      await stage.pass(1);
+      ahead.kill();
+      rolledBack.wipe();
+      copyMember(old, rolledBack.host);
+      [first, rolledBack].forEach((member) => void cluster.restart(member));
+      await stage.leader();
+      cluster.restart(ahead);
+      await cluster.shows(new RegExp(`^Member ${ahead.id} has committed another log`), /A member cannot follow/);
+      ahead.wipe();
+      cluster.restart(ahead);
+    },
+  ],
+  [
+    'different results',
+    healthy({ newService: (id) => greeting(id === 1 ? 'hi' : 'hello') }),
+    async ({ cluster, stage }) => {
+      await stage.client();
+      await cluster.shows(
+        /^The service of member 1 has had other results than on members 0, 2, first at/,
+        /same code, settings/,
+      );
+      stage.options = { newService: () => greeting('hello') };
+      cluster.restart(stage.members[1]!);
+    },
+  ],
+  [
     'other history',
     healthy(),
     async ({ cluster, stage, members: [ahead, ...others] }) => {
-      const old = stage.world.host('old disk', { addresses: ['10.0.9.1'] });
-      copyMember(others[0].host, old);
+      const old = others.map(({ id }) => stage.world.host(`old disk ${id}`, { addresses: [`10.0.9.${id + 1}`] }));
+      others.forEach((member, i) => void copyMember(member.host, old[i]!));
       await stage.fillLog(await stage.client(), 20 * KIB);
       await stage.pass(2);
       ahead.kill();
-      for (const member of others) {
+      for (const [i, member] of others.entries()) {
         member.wipe();
-        copyMember(old, member.host);
+        copyMember(old[i]!, member.host);
       }
       for (const member of others) {
         cluster.restart(member);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
-import { ClusterClient } from '../../../src/cluster/mod.ts';
+import { ClusterClient, type ClusteredService } from '../../../src/cluster/mod.ts';
 import {
   SimulatedMediaDriver,
   SimulatedMember,
@@ -19,6 +19,7 @@ interface StageOptions extends Pick<WorldOptions, 'links'> {
   readonly fileSyncLevel?: number;
   /** What the list of members says about the addresses, for each member; by default the truth. */
   readonly addressesOf?: (memberId: number) => readonly string[];
+  readonly newService?: (memberId: number) => ClusteredService;
   readonly consensusModuleOf?: (memberId: number) => ConsensusModuleOptions;
 }
 
@@ -65,7 +66,7 @@ export class Stage {
   }
 
   start(memberId: number): void {
-    const service = new TextService();
+    const service: ClusteredService = this.options.newService?.(memberId) ?? new TextService();
     const onMessage = service.onSessionMessage.bind(service);
     service.onSessionMessage = (...message) => {
       if (this.costsNs[memberId]! > 0) {

@@ -7,6 +7,7 @@ import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ActionOf, ConsensusAction } from '../core/actions.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberLog } from '../log/member-log.ts';
+import type { TermMarks } from '../log/term-marks.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
 import type { ControlRequests } from '../member/control-requests.ts';
 import type { Failures } from '../member/failures.ts';
@@ -39,6 +40,7 @@ export interface ActionPerformerParts {
   readonly clocks: MemberClocks | undefined;
   readonly catchups: CatchupReplays;
   readonly log: MemberLog;
+  readonly marks: TermMarks;
   readonly logActions: LogActions;
   readonly pause: ClientPause;
   readonly changes: ChangeRequests;
@@ -158,12 +160,14 @@ export class ActionPerformer implements ActionExecutor {
   }
 
   #onElection(action: ActionOf<'electionStarted' | 'electionStateChanged'>): void {
-    const { admission, context, counters, procedures, report } = this.#p;
+    const { admission, context, counters, marks, procedures, report } = this.#p;
     if (action.type === 'electionStarted') {
       // The last heartbeats of this member as a leader or a follower must no longer be repeated.
       context.platform.standIn?.hush();
       counters.electionCount.incrementRelease();
+      marks.onElectionStarted();
       if (action.isNodeStartup) {
+        marks.load(action.logPosition, action.appendPosition);
         admission.onFirstElection(action.appendPosition);
       } else if (action.isPlanned !== true) {
         report(new ClusterEvent(action.reason));
@@ -208,15 +212,20 @@ export class ActionPerformer implements ActionExecutor {
   }
 
   #appendNewLeadershipTermEvent(action: ActionOf<'appendNewLeadershipTermEvent'>): boolean {
-    const { context, log, view } = this.#p;
-    return log.publisher.appendNewLeadershipTermEvent({
+    const { context, log, marks, view } = this.#p;
+    const timestamp = view.time;
+    const isAppended = log.publisher.appendNewLeadershipTermEvent({
       leadershipTermId: action.leadershipTermId,
-      timestamp: view.time,
+      timestamp,
       termBaseLogPosition: action.termBaseLogPosition,
       leaderMemberId: view.memberId,
       timeUnit: context.clock.timeUnit,
       appVersion: context.appVersion,
     });
+    if (isAppended) {
+      marks.onAppended(log.publisher.position, timestamp);
+    }
+    return isAppended;
   }
 
   #appendMemberList({ origin, members }: ActionOf<'appendMemberList'>): void {
@@ -246,6 +255,7 @@ export class ActionPerformer implements ActionExecutor {
     log.serviceLog.onCommitted(position);
     if (view.isLeader) {
       replicated.onCommitted(position);
+      this.#p.marks.onCommitted(position);
     }
   }
 }

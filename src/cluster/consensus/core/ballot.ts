@@ -179,6 +179,15 @@ export class Ballot {
       // them has all committed entries.
       return undefined;
     }
+    const commitPosition = Math.max(core.commitPosition, core.recoveredCommitPosition);
+    if (!isOwnLogLonger && request.logPosition < commitPosition) {
+      // Only a lost or rolled-back disk leads here. This member cannot win against the later term, so it casts no veto.
+      core.report(
+        `member ${request.candidateMemberId} gets no vote: its log ends at position ${request.logPosition} of a later term, and ` +
+          `lacks what is committed here, up to ${commitPosition}`,
+      );
+      return undefined;
+    }
     // The term is on the disk before the vote is sent: after a restart, this member must not vote in that term again.
     // Entries that only this member has may be committed, so it does not vote for a leader that lacks them.
     core.proposeCandidateTermId(request.candidateTermId, record.logPosition);

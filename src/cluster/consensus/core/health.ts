@@ -20,8 +20,15 @@ import { quorumThreshold } from './quorum.ts';
  *     unresponsive         a quorum of followers    is ignored by them
  *     full disk            itself                   steps down if a quorum has space
  *     unavailable service  its service              hands over to a fitter member
+ *     damaged data         its archive              the same
  */
-export type Ailment = 'slow disk' | 'stuck service' | 'unresponsive' | 'full disk' | 'unavailable service';
+export type Ailment =
+  | 'slow disk'
+  | 'stuck service'
+  | 'unresponsive'
+  | 'full disk'
+  | 'unavailable service'
+  | 'damaged data';
 
 // In multiples of `healthUnitNs`.
 /** A longer gap between two checks is a pause of this member, and a shorter delay of its disk is normal. */
@@ -45,6 +52,8 @@ export interface HealthCheck {
   servicePosition: number;
   /** Whether a service has reported that it cannot serve. */
   isServiceUnavailable: boolean;
+  /** Whether other members may be unable to copy from this one. */
+  isDamaged?: boolean;
   /** A member that cannot vote could not help to replace a leader. */
   canVote: boolean;
 }
@@ -75,6 +84,7 @@ export class Health {
   /** The time lost to a slow disk, minus a fraction of the time without such a loss. */
   #slowDiskNs = 0;
   #isServiceUnavailable = false;
+  #isDamaged: boolean = false;
   #slowness: Ailment | undefined;
   #wellForNs = 0;
 
@@ -92,14 +102,17 @@ export class Health {
     if (this.#isServiceUnavailable) {
       return 'unavailable service';
     }
-    return this.#state.thisMember.hasRoom ? this.#slowness : 'full disk';
+    if (!this.#state.thisMember.hasRoom) {
+      return 'full disk';
+    }
+    return this.#isDamaged ? 'damaged data' : this.#slowness;
   }
 
   get fitness(): number {
     if (this.#isServiceUnavailable || !this.#state.thisMember.hasRoom) {
       return Fitness.UNABLE;
     }
-    return this.#slowness === undefined ? Fitness.HEALTHY : Fitness.SLOW;
+    return this.ailment === undefined ? Fitness.HEALTHY : Fitness.SLOW;
   }
 
   /** Whether this member would leave calls unanswered if it led. */
@@ -150,6 +163,7 @@ export class Health {
     const { elapsedNs } = check;
     const { unitNs } = this.reports;
     this.#isServiceUnavailable = check.isServiceUnavailable;
+    this.#isDamaged = check.isDamaged === true;
     this.isOutpaced = false;
     if (elapsedNs > NEGLIGIBLE * unitNs) {
       this.#suspicion.onOwnPause(elapsedNs);

@@ -1,4 +1,5 @@
 import { type IdentityRecord, parseIdentity } from '../../files/mod.ts';
+import { areTermMarks, MAX_KEPT_MARKS, type TermMark } from './term-mark.ts';
 
 /**
  * What a member tells the others about its storage, as JSON in a trailer: with each message of an election, and once a
@@ -19,6 +20,8 @@ export interface MemberStamp extends IdentityRecord {
   /** The ids of the voters, and of the members that send no stamps. */
   readonly voters: readonly number[];
   readonly unstamped: readonly number[];
+  /** Those of the latest terms in its committed log. */
+  readonly marks?: readonly TermMark[] | undefined;
   /** When a leader announces its term: its file `skipped-calls`, which a member needs to apply the log from the start. */
   readonly skippedCalls?: string | undefined;
 }
@@ -30,6 +33,7 @@ export function parseStamp(text: string): MemberStamp | undefined {
   const isValid =
     typeof stamp?.endpoint === 'string' &&
     typeof (stamp.skippedCalls ?? '') === 'string' &&
+    areTermMarks(stamp.marks ?? [], MAX_KEPT_MARKS) &&
     [[stamp.memberId, stamp.leaderId, stamp.termId], stamp.voters, stamp.unstamped].every(
       (numbers) => Array.isArray(numbers) && numbers.every(Number.isSafeInteger),
     );

@@ -38,10 +38,11 @@ export class Resignation {
       : undefined;
   }
 
-  /** Whether to begin a leadership transfer now. A leader whose service is unavailable still replicates, so one successor is enough. */
+  /** Whether to begin a leadership transfer now. A leader with such an ailment still replicates, so one successor is enough. */
   isHandOverDue(): boolean {
     const { health, isLive, members, nowNs } = this.#state;
-    if (health.ailment !== 'unavailable service' || !members.some((each) => isLive(each) && health.isFitter(each))) {
+    const isAiling = health.ailment === 'unavailable service' || health.ailment === 'damaged data';
+    if (!isAiling || !members.some((each) => isLive(each) && health.isFitter(each))) {
       this.#handOverAtNs = undefined;
       return false;
     }

@@ -27,6 +27,8 @@ export class VotingRight {
   isNew = false;
   /** Whether the others know of newer storage for this member. */
   isSuperseded = false;
+  /** Whether its directory is a copy of that of another member, which knows nothing of this one's entries and votes. */
+  isClone: boolean = false;
   /** Whether the log ends before a position that this member knew to be committed. */
   isShortened = false;
   /** Whether a copy of a leader's log is unfinished. It has to survive a restart. */
@@ -35,6 +37,8 @@ export class VotingRight {
   readonly #stamps: ReadonlyMap<number, MemberStamp>;
   /** The time at which each member has last reported a log with entries. */
   readonly #logReportsNs = new Map<number, number>();
+  /** The same, for the reports that show nothing which this member lacks. */
+  readonly #levelReportsNs: Map<number, number> = new Map();
 
   /** @param stamps the latest stamps of the other members */
   constructor(base: Voter, stamps: ReadonlyMap<number, MemberStamp>) {
@@ -43,7 +47,7 @@ export class VotingRight {
   }
 
   get hasLostStorage(): boolean {
-    return this.isNew || this.isCopying || this.isSuperseded;
+    return this.isNew || this.isCopying || this.isSuperseded || this.isClone;
   }
 
   /** With two members, every quorum includes the other one, which therefore has all entries and knows all votes. */
@@ -66,9 +70,12 @@ export class VotingRight {
     if (this.isSuperseded) {
       return 'runs on storage that has been replaced since';
     }
+    if (this.isClone) {
+      return 'runs on a copy of the directory of another member';
+    }
     if (!this.hasLostStorage) {
       // After a power cut without fsync, all logs may be short. The longest one wins once all members are there.
-      return this.#areAllLogsKnown ? undefined : 'has lost committed entries at the end of its log';
+      return this.#areAllHeard(this.#logReportsNs) ? undefined : 'has lost committed entries at the end of its log';
     }
     const holder = this.#base.roster.peers.find(({ id }) => this.#hasData(id));
     if (holder !== undefined) {
@@ -81,6 +88,15 @@ export class VotingRight {
     if (logPosition > 0) {
       this.#logReportsNs.set(memberId, this.#base.view.nowNs);
     }
+  }
+
+  /**
+   * Called on a clone with each canvass. Returns whether it has caught up without a leader: all other voters canvass, and none
+   * knows of an entry or a term that it lacks. That is so when all members were started from one copy.
+   */
+  isLevelAfter(memberId: number, isAhead: boolean): boolean {
+    this.#levelReportsNs.set(memberId, isAhead ? Number.NEGATIVE_INFINITY : this.#base.view.nowNs);
+    return !this.isCopying && !this.isSuperseded && this.#areAllHeard(this.#levelReportsNs);
   }
 
   /** Whether to exchange ballots with the sender of a stamp. `own` and `isEmpty` describe the storage of this member. */
@@ -119,6 +135,7 @@ export class VotingRight {
   onCaughtUp(): void {
     this.isCopying = false;
     this.isNew = false;
+    this.isClone = false;
     this.isSuperseded = false;
     this.isShortened = false;
   }
@@ -148,9 +165,9 @@ export class VotingRight {
     return stamp?.timeline !== undefined || this.#logReportsNs.has(memberId);
   }
 
-  get #areAllLogsKnown(): boolean {
+  #areAllHeard(timesNs: ReadonlyMap<number, number>): boolean {
     const { context, roster, view } = this.#base;
     const sinceNs = view.nowNs - context.leaderHeartbeatTimeoutNs;
-    return roster.voters.every(({ id }) => id === view.memberId || (this.#logReportsNs.get(id) ?? sinceNs) > sinceNs);
+    return roster.voters.every(({ id }) => id === view.memberId || (timesNs.get(id) ?? sinceNs) > sinceNs);
   }
 }

@@ -1,6 +1,6 @@
 import { type ErrorHandler, messageOf, printable } from '../../../agrona/internal.ts';
 import type { Header, Image } from '../../../client/internal.ts';
-import { ClusterError, ClusterEvent, ConsensusModuleState } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent, ConsensusModuleState, type SumsReport } from '../../protocol/mod.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { BacklogReport } from '../core/backlogs.ts';
@@ -23,6 +23,7 @@ import type { BackupRequests } from '../peers/backup-requests.ts';
 import type { BackupRequest, ConsensusListener, StandbySnapshot } from '../peers/consensus-adapter.ts';
 import type { ConsensusEvents, LeaderContext } from '../peers/consensus-events.ts';
 import { type MemberAddresses, mayBeMember } from '../peers/member-addresses.ts';
+import type { SumsRelay } from '../peers/sums-relay.ts';
 
 export interface ConsensusHandlerParts {
   readonly view: MemberView;
@@ -39,6 +40,7 @@ export interface ConsensusHandlerParts {
   readonly step: (event: ConsensusEvent) => void;
   readonly extension?: ExtensionHost | undefined;
   readonly reads?: ReadIndex;
+  readonly sums?: SumsRelay;
   readonly stops?: StopSnapshot | undefined;
   readonly report: ErrorHandler;
 }
@@ -165,6 +167,12 @@ export class ConsensusHandler implements ConsensusListener {
   onHealthReport(report: HealthReport | BacklogReport, header: Header): void {
     if (this.#isFromPeer(report.memberId, header)) {
       this.#p.step(report);
+    }
+  }
+
+  onMemberSums(report: SumsReport, header: Header): void {
+    if (this.#isFromPeer(report.memberId, header)) {
+      this.#p.sums?.fromMember(report);
     }
   }
 

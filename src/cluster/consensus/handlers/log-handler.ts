@@ -1,4 +1,4 @@
-import type { AtomicBuffer } from '../../../agrona/internal.ts';
+import type { AeronError, AtomicBuffer } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { type CloseReason, ClusterAction, type ClusterTimeUnit } from '../../codecs/mod.ts';
 import { ClusterActionFlags, ClusterError, ConsensusModuleState, timeUnitName } from '../../protocol/mod.ts';
@@ -33,6 +33,8 @@ export interface LogHandlerParts {
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
   readonly failures: Failures;
+  /** Returns an error if the first entry of a term shows that the leader has another log. */
+  readonly checkTerm?: (logPosition: number, timestamp: bigint) => AeronError | undefined;
 }
 
 /** Applies the entries of the log, and the content of a snapshot, to this member. */
@@ -99,12 +101,13 @@ export class LogHandler implements LogListener, SnapshotListener {
       timeUnit: timeUnitName(timeUnit),
       appVersion,
     });
+    this.#terminateOn(this.#p.checkTerm?.(logPosition, timestamp));
     this.#terminateOn(compatibility.timeUnitError(timeUnit, 'log'));
     this.#terminateOn(compatibility.appVersionError(appVersion, 'log'));
     step({ type: 'termReplayed', leadershipTermId, logPosition, timestamp, termBaseLogPosition });
   }
 
-  #terminateOn(error: ClusterError | undefined): void {
+  #terminateOn(error: AeronError | undefined): void {
     if (error !== undefined) {
       this.#p.failures.report(error);
       this.#p.failures.terminate(error.message);

@@ -1,6 +1,12 @@
 import type { AtomicBuffer, ErrorHandler } from '../../../agrona/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
-import { ConsensusModuleState, LATER_ACK_ID, type TimerOrigin, timeUnitName } from '../../protocol/mod.ts';
+import {
+  ConsensusModuleState,
+  LATER_ACK_ID,
+  type SumsReport,
+  type TimerOrigin,
+  timeUnitName,
+} from '../../protocol/mod.ts';
 import type { ClientSessions } from '../clients/client-sessions.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -10,6 +16,7 @@ import type { ServiceLog } from '../log/service-log.ts';
 import type { ChangeRequests } from '../member/change-requests.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
+import type { SumsRelay } from '../peers/sums-relay.ts';
 import type { MissingOffers } from '../replicated/missing-offers.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { ServiceListener } from '../services/consensus-module-adapter.ts';
@@ -34,6 +41,7 @@ export interface ServiceHandlerParts {
   /** Passes an event to the core. */
   readonly step: (event: ConsensusEvent) => void;
   readonly reads?: ReadIndex;
+  readonly sums?: SumsRelay;
   readonly report: ErrorHandler;
 }
 
@@ -55,6 +63,10 @@ export class ServiceHandler implements ServiceListener {
 
   onServiceHealth(serviceId: number, reason: string): void {
     this.#p.services.onHealth(serviceId, reason);
+  }
+
+  onServiceSums(report: SumsReport): void {
+    this.#p.sums?.fromService(report);
   }
 
   onServiceCloseSession(clusterSessionId: number): void {

@@ -21,6 +21,20 @@ import { ClusterError } from '../../protocol/mod.ts';
 
 const { DEFAULT_REGISTRATION_ID, NULL_COUNTER_ID, RECORD_ALLOCATED } = CountersDescriptor;
 
+/** A parameter of the channel with which a log is recorded. Java and earlier versions do not write it. */
+const CLUSTER_ID_PARAMETER: string = 'cluster-id';
+
+/** Adds the `clusterId` to the channel of a recording, because clusters may share an archive. */
+export function withClusterId(channel: string, clusterId: number): string {
+  return `${channel}${channel.includes('?') ? '|' : '?'}${CLUSTER_ID_PARAMETER}=${clusterId}`;
+}
+
+/** Returns undefined if the channel of a recording names no cluster. */
+export function clusterIdOf(channel: string): number | undefined {
+  const [, clusterId] = new RegExp(`[?|]${CLUSTER_ID_PARAMETER}=(-?\\d+)`).exec(channel) ?? [];
+  return clusterId === undefined ? undefined : Number(clusterId);
+}
+
 /**
  * The recording of the log in this node's archive. There is only one, which is extended in each term and after each
  * start, whichever member leads.

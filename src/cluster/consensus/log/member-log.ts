@@ -17,7 +17,7 @@ import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Roster } from '../member/roster.ts';
 import { LogAdapter, type LogListener } from './log-adapter.ts';
 import type { LogPublisher } from './log-publisher.ts';
-import type { LogRecording } from './log-recording.ts';
+import { type LogRecording, withClusterId } from './log-recording.ts';
 import { LocalReplay } from './log-replay.ts';
 import { RecordingReplication } from './log-replication.ts';
 import { LogSubscription } from './log-subscription.ts';
@@ -180,7 +180,12 @@ export class MemberLog {
     const { context, serviceLog } = this.#p;
     const isIpc = ChannelUri.parse(context.logChannel).isIpc;
     const channel = `aeron:${isIpc ? 'ipc' : 'udp'}?tags=${this.#channelTag}|session-id=${logSessionId}|alias=log`;
-    yield* this.recording.start(channel, context.logStreamId, logSessionId, SourceLocation.LOCAL);
+    yield* this.recording.start(
+      withClusterId(channel, context.clusterId),
+      context.logStreamId,
+      logSessionId,
+      SourceLocation.LOCAL,
+    );
     const join = {
       logPosition,
       maxLogPosition: Number.POSITIVE_INFINITY,
@@ -238,7 +243,7 @@ export class MemberLog {
       `the archive of this member has not begun to record it within ${formatDuration(limitNs)}; the machine may be overloaded`;
     let isReported = false;
     yield* within(
-      this.recording.start(channel, streamId, image.sessionId, SourceLocation.REMOTE),
+      this.recording.start(withClusterId(channel, context.clusterId), streamId, image.sessionId, SourceLocation.REMOTE),
       () => {
         const waitedNs = clock.nanoTime() - startNs;
         if (waitedNs >= context.joinTimeoutNs && waitedNs < this.#timeoutNs && !isReported) {

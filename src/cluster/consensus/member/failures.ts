@@ -1,7 +1,7 @@
 import { AgentTerminationError, type ErrorHandler } from '../../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
 import { PlatformError } from '../../../platform/mod.ts';
-import { ConsensusModuleState } from '../../protocol/mod.ts';
+import { ClusterError, ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ModuleState } from './module-state.ts';
 
 /** Handles errors, for all components of a member. */
@@ -55,6 +55,11 @@ export class MemberFailures implements Failures {
 
   terminateWithoutStorage(error: unknown): void {
     const failure = this.#storageFailure(error);
+    if (failure?.includes('is not what was recorded') === true) {
+      // The archive does not extend a recording whose end is damaged. The next start finds that too.
+      const cause = new ClusterError('FALLEN_BEHIND', 'the end of the log is damaged');
+      this.terminate(`${failure}; this member copies the data of the leader at its next start`, { cause });
+    }
     if (failure !== undefined) {
       this.terminate(`${failure}; this member terminates; check its disk, then start it again`);
     }

@@ -1,10 +1,13 @@
-import { type ErrorHandler, NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
+import { AeronError, type ErrorHandler, NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
+import { PlatformError } from '../../../platform/mod.ts';
 import { addSkippedCalls, type IdentityRecord, identityMismatch, type NodeStateFile } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import { compareLog } from '../core/cluster-member.ts';
 import { NO_ORIGIN } from '../core/member-list.ts';
 import { areForeign, lacksTimelineOf, type MemberStamp } from '../core/member-stamp.ts';
 import {
+  type CanvassPosition,
   type ConsensusMessage,
   type Hello,
   type LogPurged,
@@ -13,6 +16,7 @@ import {
 } from '../core/messages.ts';
 import { quorumThreshold } from '../core/quorum.ts';
 import type { Standing } from '../core/read-quorum.ts';
+import { findFork, MAX_SENT_MARKS, type TermMark } from '../core/term-mark.ts';
 import { VotingRight } from '../core/voting-right.ts';
 import type { Roster } from '../member/roster.ts';
 import { type IdSource, MemberIdentity } from './member-identity.ts';
@@ -32,6 +36,7 @@ interface Member {
   readonly report: ErrorHandler;
   readonly roster: Pick<Roster, 'find' | 'hasChanged' | 'invited' | 'peers' | 'voters'>;
   readonly view: Standing & { readonly nowNs: number };
+  readonly marks?: { readonly list: readonly TermMark[] };
 }
 
 /** The part of `Resources` that admission depends on. */
@@ -48,7 +53,7 @@ interface Storage {
  * Stands between the consensus channel and the core, which assumes that all members share one history and never forget
  * anything. It compares stamps, and withholds the messages for which that does not hold:
  *
- *     the sender has another cluster id or timeline, or is a host that was replaced    all messages
+ *     the sender has another cluster id, timeline or log, or is a replaced host        all messages
  *     one of the two has lost storage, or has never accepted the other's timeline      ballots; it may follow a leader
  *     this member has lost storage, and the others have not confirmed the leader       that leader's announcements
  *
@@ -65,6 +70,8 @@ export class Admission {
   /** The last refusal that was reported for each member. */
   readonly #refusals = new Map<number, string>();
   #isCoreRunning = false;
+  /** The end of the log at the start. */
+  #appendPosition: number = 0;
   #skippedCalls: string | undefined;
   #reportNs: number | undefined;
 
@@ -103,6 +110,7 @@ export class Admission {
       termId: view.isInElection ? newestTermId : view.leadershipTermId,
       voters: roster.voters.map(({ id }) => id),
       unstamped: [...this.#unstamped],
+      marks: this.#base.marks?.list.slice(-MAX_SENT_MARKS),
     };
     return Object.assign(standing, this.identity.record);
   }
@@ -110,6 +118,24 @@ export class Admission {
   /** Whether another member counts this one among the voters. */
   isListedBy(memberId: number): boolean {
     return this.#stamps.get(memberId)?.voters.includes(this.#base.view.memberId) === true;
+  }
+
+  /** The leader that another member has named last; -1 or undefined for none. */
+  leaderOf(memberId: number): number | undefined {
+    return this.#stamps.get(memberId)?.leaderId;
+  }
+
+  /** Returns an error if another member has committed other entries than this one. */
+  forkFrom(memberId: number, stamp: MemberStamp | undefined = this.#stamps.get(memberId)): AeronError | undefined {
+    const position = findFork(this.#base.marks?.list ?? [], stamp?.marks ?? []);
+    return position === undefined
+      ? undefined
+      : new AeronError(
+          'IDENTITY_MISMATCH',
+          `this member and member ${memberId} have committed different logs, at position ${position} or before, and ignore each ` +
+            'other. A disk was rolled back, or has lost power without fsync. Keep the data of both, because each may have the only ' +
+            'copy of calls that were answered, and see "A member cannot follow" in docs/operate/troubleshooting.md',
+        );
   }
 
   /** Called before this member talks to the others. */
@@ -122,10 +148,17 @@ export class Admission {
       this.identity.forget();
       this.right.isNew = true;
     }
+    const { context, view } = this.#base;
+    const owner = context.directory.read('member-id');
+    this.right.isClone = !this.#isEmpty && owner !== undefined && owner !== `${view.memberId}`;
+    if (!this.right.isClone && owner !== `${view.memberId}`) {
+      this.#claimDirectory();
+    }
   }
 
   onFirstElection(appendPosition: number): void {
     this.#isCoreRunning = true;
+    this.#appendPosition = appendPosition;
     this.right.isShortened = appendPosition < this.#resources.nodeState.commitPosition();
   }
 
@@ -166,6 +199,9 @@ export class Admission {
     if (right.isShortened) {
       this.#resources.nodeState.setCommitPosition(logPosition);
     }
+    if (right.isClone) {
+      this.#claimDirectory();
+    }
     if (right.hasLostStorage || right.isShortened) {
       this.#base.context.directory.replace('joining', undefined);
       right.onCaughtUp();
@@ -190,9 +226,12 @@ export class Admission {
       return;
     }
     this.#unstamped.delete(memberId);
-    if (this.#isForeign(stamp, stamp.isEmpty)) {
+    const refusal = this.#isForeign(stamp, stamp.isEmpty)
+      ? this.#mismatch(memberId, stamp)
+      : this.forkFrom(memberId, stamp);
+    if (refusal !== undefined) {
       this.#stamps.delete(memberId);
-      this.#refuse(memberId, this.#mismatch(memberId, stamp));
+      this.#refuse(memberId, refusal);
       return;
     }
     this.#stamps.set(memberId, stamp);
@@ -235,6 +274,9 @@ export class Admission {
         }
         if (message.type !== 'vote') {
           this.right.onLogReport(senderId, message);
+        }
+        if (message.type === 'canvassPosition' && this.right.isClone && this.#isCoreRunning) {
+          this.#compareWithClone(message);
         }
         if (this.right.mayBallotWith(stamp, this.identity.record, this.#isEmpty)) {
           return message.type === 'vote' && stamp === undefined ? { ...message, isUnstamped: true } : message;
@@ -299,6 +341,29 @@ export class Admission {
   get #missedTimeline(): string | undefined {
     const ahead = [...this.#stamps.values()].find((stamp) => lacksTimelineOf(this.identity.record, stamp));
     return ahead && `has not yet followed timeline ${ahead.timeline} of member ${ahead.memberId}`;
+  }
+
+  /** On a full disk, that is left to the next start. */
+  #claimDirectory(): void {
+    try {
+      this.#base.context.directory.replace('member-id', `${this.#base.view.memberId}`);
+    } catch (error) {
+      if (!(error instanceof PlatformError && error.isDiskFull)) {
+        throw error;
+      }
+    }
+  }
+
+  #compareWithClone({ followerMemberId, leadershipTermId, logLeadershipTermId, logPosition }: CanvassPosition): void {
+    const ownTermId = this.#resources.recordingLog.findLastTerm()?.leadershipTermId ?? NULL_VALUE;
+    // An empty member may have lost what the copy lacks.
+    const isAhead =
+      logPosition === 0 ||
+      leadershipTermId > this.stamp.termId ||
+      compareLog(logLeadershipTermId, logPosition, ownTermId, this.#appendPosition) > 0;
+    if (this.right.isLevelAfter(followerMemberId, isAhead)) {
+      this.onCaughtUp(this.#appendPosition);
+    }
   }
 
   #learnTimeline(stamp: MemberStamp): void {

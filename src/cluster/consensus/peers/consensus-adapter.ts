@@ -19,6 +19,7 @@ import {
   MemberBacklogDecoder,
   MemberClockDecoder,
   MemberHealthDecoder,
+  MemberSumsDecoder,
   MessageHeaderDecoder,
   NewLeadershipTermDecoder,
   RequestVoteDecoder,
@@ -31,7 +32,7 @@ import {
   VoteDecoder,
 } from '../../codecs/mod.ts';
 import type { Snapshot } from '../../files/mod.ts';
-import { ClusterError, readTrailer } from '../../protocol/mod.ts';
+import { ClusterError, decodeSumsReport, readTrailer, type SumsReport } from '../../protocol/mod.ts';
 import type { BacklogReport } from '../core/backlogs.ts';
 import { parseClusterMembers, parseMemberEndpoints } from '../core/cluster-members.ts';
 import type { Change } from '../core/events.ts';
@@ -92,6 +93,7 @@ export interface ConsensusListener {
   onMemberClock(memberId: number, epochMs: number, header: Header, trustedMs?: number): void;
   onHealthReport?(report: HealthReport | BacklogReport, header: Header): void;
   onExtensionFailures?(report: FailureReport, header: Header): void;
+  onMemberSums?(report: SumsReport, header: Header): void;
   onStopNotice?(notice: StopNotice, header: Header): void;
   onLeaderCheck?(check: LeaderCheck, header: Header): void;
   /** Called with the trailer of a message, before the message itself. */
@@ -316,6 +318,10 @@ export class ConsensusAdapter {
       case MemberBacklogDecoder.TEMPLATE_ID: {
         const report = decodeBacklogReport(new MemberBacklogDecoder().wrap(buffer, offset, blockLength, version));
         return () => listener.onHealthReport?.(report, header);
+      }
+      case MemberSumsDecoder.TEMPLATE_ID: {
+        const report = decodeSumsReport(new MemberSumsDecoder().wrap(buffer, offset, blockLength, version));
+        return () => listener.onMemberSums?.(report, header);
       }
       case StopNoticeDecoder.TEMPLATE_ID: {
         const message = new StopNoticeDecoder().wrap(buffer, offset, blockLength, version);

@@ -7,13 +7,21 @@ import {
   ChangeRequestDecoder,
   CloseSessionDecoder,
   ClusterMembersQueryDecoder,
+  MemberSumsDecoder,
   MessageHeaderDecoder,
   ScheduleTimerDecoder,
   ServiceAckDecoder,
   ServiceHealthDecoder,
   SessionMessageHeaderDecoder,
 } from '../../codecs/mod.ts';
-import { ClusterError, getTimerOrigin, SESSION_HEADER_LENGTH, type TimerOrigin } from '../../protocol/mod.ts';
+import {
+  ClusterError,
+  decodeSumsReport,
+  getTimerOrigin,
+  SESSION_HEADER_LENGTH,
+  type SumsReport,
+  type TimerOrigin,
+} from '../../protocol/mod.ts';
 import type { Change } from '../core/events.ts';
 
 const { BREAK, CONTINUE } = ControlledFragmentAction;
@@ -31,6 +39,7 @@ const BODY_LENGTHS = new Map<number, number>(
     AcceptReadsDecoder,
     ServiceHealthDecoder,
     ChangeRequestDecoder,
+    MemberSumsDecoder,
   ].map(({ TEMPLATE_ID, BLOCK_LENGTH }) => [TEMPLATE_ID, BLOCK_LENGTH]),
 );
 
@@ -40,6 +49,7 @@ export interface ServiceListener {
   onServiceMessage(serviceId: number, buffer: AtomicBuffer, offset: number, length: number): void;
   onAcceptReads?(leadershipTermId: number, kind: number): void;
   onServiceHealth?(serviceId: number, reason: string): void;
+  onServiceSums?(report: SumsReport): void;
   onServiceCloseSession(clusterSessionId: number): void;
   onScheduleTimer(correlationId: bigint, deadline: bigint, origin: TimerOrigin | undefined): void;
   onCancelTimer(correlationId: bigint): void;
@@ -153,6 +163,11 @@ export class ConsensusModuleAdapter {
         this.#listener.onServiceHealth?.(health.serviceId(), health.reason());
         return CONTINUE;
       }
+      case MemberSumsDecoder.TEMPLATE_ID:
+        this.#listener.onServiceSums?.(
+          decodeSumsReport(new MemberSumsDecoder().wrap(buffer, bodyOffset, blockLength, version)),
+        );
+        return CONTINUE;
       default:
         return CONTINUE;
     }

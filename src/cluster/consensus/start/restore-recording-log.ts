@@ -1,5 +1,6 @@
 import { NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
 import type { RecordingDescriptor } from '../../../archive/client/mod.ts';
+import { AeronCounters } from '../../../protocol/internal.ts';
 import { ClusterAction, ClusterActionRequestDecoder, SnapshotMark, SnapshotMarkerDecoder } from '../../codecs/mod.ts';
 import {
   CONSENSUS_MODULE_SERVICE_ID,
@@ -9,9 +10,9 @@ import {
   REPLACEMENT_ADVICE,
   RecordingLog,
 } from '../../files/mod.ts';
-import { ClusterError, ClusterEvent, SnapshotType } from '../../protocol/mod.ts';
+import { ClusterError, ClusterEvent, clusterIdsOf, SnapshotType } from '../../protocol/mod.ts';
 import { listRecordings } from '../../purge/mod.ts';
-import { stopLeftRecording } from '../log/log-recording.ts';
+import { clusterIdOf, stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
 import { messageReader } from '../log/message-reader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
@@ -76,7 +77,10 @@ function* findEntries(parts: RestoreParts): Procedure<readonly EntryFields[]> {
   const recordings = yield* listRecordings(parts.archive);
   const ofStream = (...ids: number[]) => recordings.filter(({ streamId }) => ids.includes(streamId));
   try {
-    const log = yield* findLog(parts, ofStream(logStreamId));
+    const log = yield* findLog(
+      parts,
+      ofStream(logStreamId).filter((recording) => mayBeOwn(parts, recording)),
+    );
     if (log === undefined) {
       return [];
     }
@@ -97,6 +101,16 @@ function* findEntries(parts: RestoreParts): Procedure<readonly EntryFields[]> {
       { cause },
     );
   }
+}
+
+/** An active log that names no cluster is either left by a killed member, or that of another cluster on this driver. */
+function mayBeOwn({ aeron, context }: RestoreParts, { originalChannel, stopPosition }: RecordingDescriptor): boolean {
+  const named = clusterIdOf(originalChannel);
+  if (named !== undefined) {
+    return named === context.clusterId;
+  }
+  const running = clusterIdsOf(aeron.countersReader, AeronCounters.CLUSTER_COMMIT_POSITION_TYPE_ID);
+  return stopPosition !== NULL_VALUE || running.every((clusterId) => clusterId === context.clusterId);
 }
 
 /**

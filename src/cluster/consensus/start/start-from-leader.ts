@@ -12,7 +12,15 @@ import {
 import { type AeronArchive, ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { type BackupOffer, queryBackup, storeOffer } from '../../admin/mod.ts';
-import { EntryType, type NodeStateFile, type RecordingLog, readLagNote } from '../../files/mod.ts';
+import {
+  EntryType,
+  type NodeStateFile,
+  REPLACEMENT_ADVICE,
+  type RecordingLog,
+  type RepairNote,
+  readLagNote,
+  readRepairNote,
+} from '../../files/mod.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { awaitStopPosition } from '../log/log-recording.ts';
@@ -86,8 +94,10 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
     }
     return;
   }
-  const damage = isEmpty ? undefined : yield* parts.findDamage();
   const { isAlone } = parts.roster;
+  const repair = takeRepairNote(parts);
+  const noted = repair && new ClusterError('DAMAGED_LOG', `its last run has found damaged data. ${REPLACEMENT_ADVICE}`);
+  const damage = isEmpty ? undefined : ((yield* parts.findDamage()) ?? noted);
   const isCopied = isEmpty && !isAlone && (yield* tryToCopy(parts, yield* findLeader(parts)));
   if (!isCopied && damage === undefined) {
     yield* copyAsNoted(parts);
@@ -102,8 +112,9 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
     }
     // The others may start at the same time as this member, and need this time to elect a leader.
     const deadlineNs = core.nowNs + context.startupCanvassTimeoutNs + context.joinTimeoutNs;
-    while (core.nowNs < deadlineNs) {
+    while (core.nowNs < deadlineNs || repair === 'misread') {
       if (yield* tryToCopy(parts, yield* findLeader(parts))) {
+        context.directory.replace('needs-repair', undefined);
         context.directory.replace('needs-snapshot', undefined);
         report(new ClusterEvent('this member has copied log and snapshots from the leader, and continues'));
         return;
@@ -118,6 +129,23 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   if (damage !== undefined && (isAlone || AeronError.hasCode(damage, 'INVALID_SNAPSHOT'))) {
     throw damage;
   }
+}
+
+/** Returns what the last run has found wrong with the data, if a copy can still help. @throws ClusterError MEMBERS_DIFFER */
+function takeRepairNote({ context, recordingLog, roster }: StartFromLeaderParts): RepairNote | undefined {
+  const note = readRepairNote(context.directory);
+  if (recordingLog.entries.length === 0 || (note === 'damaged' && roster.voters.length < 3)) {
+    context.directory.replace('needs-repair', undefined);
+    return undefined;
+  }
+  if (note === 'diverged') {
+    throw new ClusterError(
+      'MEMBERS_DIFFER',
+      'this member has committed another log than a majority of the members. Keep its data, because it may have the only copy ' +
+        'of calls that were answered, and see "A member cannot follow" in docs/operate/troubleshooting.md',
+    );
+  }
+  return note;
 }
 
 /**

@@ -14,6 +14,9 @@ export const MOCKED_OFFER = 1;
  * does not lead, or one of the negative constants of `Publication`. `NOT_CONNECTED` means that the client is gone. Do
  * not retry then: the cluster closes its session after a timeout.
  *
+ * A message that is too long for the channel of its client is dropped with a warning, and returns `MOCKED_OFFER`: an error would
+ * reach only the leader.
+ *
  * These methods must not be called in `onStart`, `onRoleChange`, `onTerminate` and `doBackgroundWork`, as members run
  * these callbacks at different positions of the log. They throw an AeronError CLUSTER_CALL_NOT_ALLOWED there.
  *

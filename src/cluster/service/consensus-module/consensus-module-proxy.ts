@@ -86,6 +86,11 @@ export class ConsensusModuleProxy {
     return this.publication.offer(buffer, 0, length) > 0;
   }
 
+  /** Sends a message that may be lost. */
+  tryOffer(message: AtomicBuffer): void {
+    this.publication.offer(message, 0, message.capacity);
+  }
+
   closeSession(clusterSessionId: number): boolean {
     if (!this.claim(CloseSessionEncoder.BLOCK_LENGTH)) {
       return false;

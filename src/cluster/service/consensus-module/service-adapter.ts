@@ -4,13 +4,14 @@ import { sbeBuffer } from '../../../sbe/mod.ts';
 import {
   BooleanType,
   JoinLogDecoder,
+  MemberSumsDecoder,
   MessageHeaderDecoder,
   ReadHeaderDecoder,
   ReadsConfirmedDecoder,
   RequestServiceAckDecoder,
   ServiceTerminationPositionDecoder,
 } from '../../codecs/mod.ts';
-import { ClusterRole } from '../../protocol/mod.ts';
+import { ClusterRole, decodeSumsReport, type SumsReport } from '../../protocol/mod.ts';
 
 const FRAGMENT_LIMIT = 1;
 const ALL_FRAGMENTS = 2 ** 30;
@@ -33,6 +34,7 @@ export interface ActiveLog {
 
 export interface ConsensusModuleListener {
   readonly reads?: { add(header: ReadHeaderDecoder, message: Uint8Array): void; onConfirmed(round: number): void };
+  readonly comparison?: { hear(report: SumsReport): void } | undefined;
   onJoinLog(log: ActiveLog): void;
   onServiceTerminationPosition(logPosition: number, isAckRequired: boolean): void;
   onRequestServiceAck(logPosition: number): void;
@@ -90,6 +92,11 @@ export class ServiceAdapter {
       case ReadsConfirmedDecoder.TEMPLATE_ID:
         this.listener.reads?.onConfirmed(
           this.readsConfirmedDecoder.wrap(message, bodyOffset, blockLength, version).round(),
+        );
+        break;
+      case MemberSumsDecoder.TEMPLATE_ID:
+        this.listener.comparison?.hear(
+          decodeSumsReport(new MemberSumsDecoder().wrap(message, bodyOffset, blockLength, version)),
         );
         break;
       case JoinLogDecoder.TEMPLATE_ID:

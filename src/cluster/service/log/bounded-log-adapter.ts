@@ -18,11 +18,13 @@ import {
   TimerEventDecoder,
 } from '../../codecs/mod.ts';
 import { SESSION_HEADER_LENGTH, SESSION_ID_OFFSET } from '../../protocol/mod.ts';
+import type { EntrySums } from '../comparison/entry-sums.ts';
 import { checkSchema } from '../consensus-module/service-adapter.ts';
+import { hashOf } from '../state/entry-results.ts';
 import type { PendingReads } from '../state/pending-reads.ts';
 import type { ServiceLogHandler } from './service-log-handler.ts';
 
-const { CONTINUE } = ControlledFragmentAction;
+const { ABORT, CONTINUE } = ControlledFragmentAction;
 /** The flags of a message that is not fragmented. */
 const UNFRAGMENTED = FrameDescriptor.UNFRAGMENTED;
 /** Template id and schema id of a session message, which nearly all messages of a log are, read as one word. */
@@ -51,6 +53,7 @@ export class BoundedLogAdapter {
   private timestampHigh = 0;
   private readonly handler: ServiceLogHandler;
   private readonly reads: PendingReads | undefined;
+  private readonly sums: EntrySums | undefined;
   private readonly fragmentLimit: number;
   private readonly messageHeader = new MessageHeaderDecoder();
   private readonly timerEvent = new TimerEventDecoder();
@@ -60,10 +63,11 @@ export class BoundedLogAdapter {
   private readonly newLeadershipTermEvent = new NewLeadershipTermEventDecoder();
   /** Shared by all parts of the log, because a message may begin in a replay and end in the live log. */
   private readonly assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) =>
-    this.onMessage(buffer, offset, length, header),
+    this.onEntry(buffer, offset, length, header),
   );
 
-  constructor(handler: ServiceLogHandler, fragmentLimit: number, reads?: PendingReads) {
+  constructor(handler: ServiceLogHandler, fragmentLimit: number, reads?: PendingReads, sums?: EntrySums) {
+    this.sums = sums;
     this.reads = reads;
     this.handler = handler;
     this.fragmentLimit = fragmentLimit;
@@ -126,6 +130,22 @@ export class BoundedLogAdapter {
   close(): void {
     this.image?.subscription.close();
     this.image = undefined;
+  }
+
+  /** An entry counts as applied also when the service throws. */
+  private onEntry(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledFragmentAction {
+    const { sums } = this;
+    const { position } = header;
+    const hash = sums === undefined ? 0 : hashOf(0, buffer, offset, length);
+    let action: ControlledFragmentAction = CONTINUE;
+    try {
+      action = this.onMessage(buffer, offset, length, header);
+      return action;
+    } finally {
+      if (action !== ABORT) {
+        sums?.add(position, hash);
+      }
+    }
   }
 
   private onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledFragmentAction {

@@ -2,13 +2,15 @@ import { AeronError, AeronEvent, AgentTerminationError, messageOf } from '../../
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { MemberDirectory, timestampMs } from '../../files/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
-import { EntryResults, NO_RESULTS, UNKNOWN_RESULTS } from '../state/entry-results.ts';
+import { EntryResults, mix, NO_RESULTS, UNKNOWN_RESULTS } from '../state/entry-results.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
 import { DigestJournal } from './digest-journal.ts';
 import { snapshotPositions } from './snapshot-positions.ts';
 
 export const OVERRIDE_VARIABLE = 'AERON_ACCEPT_CHANGED_REPLAY';
 const RECORDS_PER_SEGMENT = 64 * 1024;
+/** Only the comparison of members includes errors: the journals of earlier versions lack them. */
+const THROWN: number = 0x7468_726f;
 
 export interface ReplayCheckOptions {
   /** Identifies the code of the service. */
@@ -93,9 +95,11 @@ export class ReplayCheck {
   }
 
   /** @throws AgentTerminationError if the member must not serve, or cannot write its journal */
-  afterEntry(callback: string): void {
+  afterEntry(callback: string, hasThrown: boolean = false): void {
+    const { hasRefusal } = this.results;
     const hash = this.results.take();
-    const { logPosition, role, time } = this.#cluster;
+    const { logPosition, role, sums, time } = this.#cluster;
+    sums?.addResults(hasRefusal || hash === UNKNOWN_RESULTS ? undefined : hasThrown ? mix(hash, THROWN) : hash);
     if (time !== this.#time) {
       this.#time = time;
       this.#timeMs = timestampMs(time);

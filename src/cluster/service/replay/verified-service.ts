@@ -10,7 +10,7 @@ export function verifiedService(service: ClusteredService, options: ReplayCheckO
   /** An entry at which the member terminates was not applied, so other code may handle it. */
   const afterError = (name: string, error: unknown): unknown => {
     if (!(error instanceof AgentTerminationError)) {
-      check.afterEntry(name);
+      check.afterEntry(name, true);
     }
     return error;
   };

@@ -87,10 +87,15 @@ export class ContainerClientSession implements ClientSession {
     if (this.cluster.role !== ClusterRole.LEADER) {
       return MOCKED_OFFER;
     }
-    if (this.publication === undefined) {
-      return Publication.NOT_CONNECTED;
+    const { replies } = this.cluster.sessions;
+    try {
+      return this.noted(
+        this.publication && replies.offer(this.publication, this.stampHeader(), buffer, offset, length),
+      );
+    } catch (error) {
+      replies.onFailure(error);
+      return MOCKED_OFFER;
     }
-    return this.cluster.sessions.replies.offer(this.publication, this.stampHeader(), buffer, offset, length);
   }
 
   offerVector(vectors: readonly DirectBufferVector[]): number {
@@ -99,35 +104,48 @@ export class ContainerClientSession implements ClientSession {
     if (this.cluster.role !== ClusterRole.LEADER) {
       return MOCKED_OFFER;
     }
-    if (this.publication === undefined) {
-      return Publication.NOT_CONNECTED;
-    }
     this.stampHeader();
-    return this.makeWay() ?? this.publication.offerVector(this.cluster.sessionHeader.before(vectors));
+    try {
+      return this.noted(this.makeWay() ?? this.publication?.offerVector(this.cluster.sessionHeader.before(vectors)));
+    } catch (error) {
+      this.cluster.sessions.replies.onFailure(error);
+      return MOCKED_OFFER;
+    }
   }
 
   /** @throws AeronError MESSAGE_TOO_LONG */
   tryClaim(length: number, bufferClaim: BufferClaim): number {
     const { cluster } = this;
     cluster.checkForValidInvocation();
+    checkClaimLength(length);
     cluster.results?.settleClaim();
-    const position = this.claim(length, bufferClaim);
+    const position = this.noted(this.claim(length, bufferClaim));
     cluster.results?.onReplyClaim(this.idLow, position > 0 ? bufferClaim : undefined);
     return position;
   }
 
-  private claim(length: number, bufferClaim: BufferClaim): number {
+  /** @param result undefined without a publication */
+  private noted(result: number = Publication.NOT_CONNECTED): number {
+    if (result < 0 && this.cluster.results !== undefined) {
+      this.cluster.results.hasRefusal = true;
+    }
+    return result;
+  }
+
+  private claim(length: number, bufferClaim: BufferClaim): number | undefined {
     if (this.cluster.role !== ClusterRole.LEADER) {
       return mockClaim(length, bufferClaim);
     }
-    if (this.publication === undefined) {
-      return Publication.NOT_CONNECTED;
+    try {
+      const position = this.makeWay() ?? this.publication?.tryClaim(claimLengthOf(length), bufferClaim);
+      if (position !== undefined && position > 0) {
+        bufferClaim.putBytes(0, this.stampHeader(), 0, SESSION_HEADER_LENGTH);
+      }
+      return position;
+    } catch (error) {
+      this.cluster.sessions.replies.onFailure(error);
+      return mockClaim(length, bufferClaim);
     }
-    const position = this.makeWay() ?? this.publication.tryClaim(claimLengthOf(length), bufferClaim);
-    if (position > 0) {
-      bufferClaim.putBytes(0, this.stampHeader(), 0, SESSION_HEADER_LENGTH);
-    }
-    return position;
   }
 
   /** Begins to connect to the client. Does nothing if that has already begun. */
@@ -194,13 +212,16 @@ export class ContainerClientSession implements ClientSession {
   }
 }
 
-function mockClaim(length: number, bufferClaim: BufferClaim): number {
+function checkClaimLength(length: number): void {
   if (!(length >= 0 && length <= MAX_MOCKED_LENGTH)) {
     throw new AeronError(
       'MESSAGE_TOO_LONG',
       `the length of a claim must be from 0 to ${MAX_MOCKED_LENGTH}, not ${length}`,
     );
   }
+}
+
+function mockClaim(length: number, bufferClaim: BufferClaim): number {
   bufferClaim.wrap(mockedBuffer, 0, FRAME_HEADER_LENGTH + SESSION_HEADER_LENGTH + length);
   // As in a real claim, bytes that the service does not write are 0.
   mockedBuffer.u8.fill(0, bufferClaim.offset, bufferClaim.offset + bufferClaim.length);

@@ -26,6 +26,8 @@ export class EntryResults {
    * version, and only those of the leader reach the log.
    */
   ignoresLogBytes = false;
+  /** Whether a reply of this entry was refused. The service may then have left out others, which followers do not. */
+  hasRefusal: boolean = false;
   #replies = NO_RESULTS;
   #lastReply = NO_RESULTS;
   #timers = NO_RESULTS;
@@ -118,7 +120,7 @@ export class EntryResults {
     const isUnknown = this.#isUnknown || this.#refusedClaimId !== undefined;
     const hash = mix(mix(this.#replies, this.#timers), this.#messages);
     this.#replies = this.#lastReply = this.#timers = this.#messages = NO_RESULTS;
-    this.#isUnknown = this.ignoresLogBytes = false;
+    this.#isUnknown = this.ignoresLogBytes = this.hasRefusal = false;
     this.#refusedClaimId = undefined;
     return isUnknown ? UNKNOWN_RESULTS : hash;
   }
@@ -133,8 +135,8 @@ export class EntryResults {
 }
 
 /** Leaves a range outside the buffer to the publication, which refuses it. */
-function hashOf(sessionId: number, { view, capacity }: AtomicBuffer, offset: number, length: number): number {
-  let hash = mix(mix(0x1b87_3593, sessionId), length);
+export function hashOf(seed: number, { view, capacity }: AtomicBuffer, offset: number, length: number): number {
+  let hash = mix(mix(0x1b87_3593, seed), length);
   const end = Math.min(offset + length, capacity);
   let at = Math.max(offset, 0);
   for (; at + 4 <= end; at += 4) {

@@ -13,6 +13,7 @@ import { ClusterRole, SessionHeader } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { ServiceContext } from '../api/service-options.ts';
+import type { EntrySums } from '../comparison/entry-sums.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
 import type { CopiedState } from './copied-state.ts';
@@ -53,6 +54,8 @@ export class ServiceCluster implements Cluster {
   reads: PendingReads | undefined;
   /** See `verifiedService`. */
   results: EntryResults | undefined = undefined;
+  /** See `MemberComparison`; undefined in a replay, and for all services of a member but the first. */
+  sums: EntrySums | undefined = undefined;
   /** Whether the member has been told to stop. */
   isClosing = false;
   private readonly consensusModuleProxy: ConsensusModuleProxy;

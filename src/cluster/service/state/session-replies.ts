@@ -1,4 +1,12 @@
-import { type AtomicBuffer, type ErrorHandler, MIB, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
+import {
+  AeronError,
+  type AtomicBuffer,
+  type ErrorHandler,
+  MIB,
+  MILLISECOND_NS,
+  messageOf,
+  SECOND_NS,
+} from '../../../agrona/internal.ts';
 import { type MessageBytes, Publication } from '../../../client/internal.ts';
 import { ClusterEvent, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 import { type ClientSession, MOCKED_OFFER } from '../api/client-session.ts';
@@ -12,6 +20,14 @@ const MAX_TOTAL_LENGTH = 64 * MIB;
 const MAX_STALL_NS = 10 * SECOND_NS;
 /** How long replies can delay the close of their session. */
 const MAX_CLOSE_DELAY_NS = 500 * MILLISECOND_NS;
+
+/** The warning for a reply that a publication has refused with an error. */
+export function droppedReply(cause: unknown): Error {
+  const what = AeronError.hasCode(cause, 'MESSAGE_TOO_LONG')
+    ? 'is too long for the egressChannel of its client'
+    : 'is invalid';
+  return new ClusterEvent(`a reply ${what}, and was dropped: ${messageOf(cause)}`);
+}
 
 interface DelayedClose {
   /** Returns false if it has to be called again. */
@@ -30,6 +46,7 @@ export class SessionReplies {
   /** The length of a queue below which the current offer may join it; 0 for a plain offer. */
   #limit: number = 0;
   #hasLossToReport: boolean = false;
+  #failure: unknown;
 
   get isEmpty(): boolean {
     return this.#queues.size + this.#closes.size === 0;
@@ -78,6 +95,18 @@ export class SessionReplies {
     return MOCKED_OFFER;
   }
 
+  /**
+   * Called with an error of a publication, which only the leader has. It is reported by `poll`: if the service saw it, it would
+   * skip a part of its callback on one member.
+   * @throws the error within `offerOrQueue`, whose callers handle it
+   */
+  onFailure(error: unknown): void {
+    if (this.#limit > 0) {
+      throw error;
+    }
+    this.#failure ??= error;
+  }
+
   /** Sends the replies that wait for a publication. While any remain, returns the result for a later offer. */
   makeWay(to: Publication): number | undefined {
     const queue = this.isEmpty ? undefined : this.#queues.get(to);
@@ -104,6 +133,10 @@ export class SessionReplies {
     if (this.#hasLossToReport) {
       this.#hasLossToReport = false;
       report(new ClusterEvent('a client does not read its replies fast enough; they are dropped until it catches up'));
+    }
+    if (this.#failure !== undefined) {
+      report(droppedReply(this.#failure));
+      this.#failure = undefined;
     }
     return count;
   }

@@ -1,3 +1,4 @@
+import { type Wrong, whoIsWrong } from '../../../cluster/protocol/mod.ts';
 import { AeronError, AeronEvent } from '../../../platform/mod.ts';
 import type { Digest } from '../machine/digest.ts';
 import { describeRuntimes } from './runtime.ts';
@@ -21,9 +22,7 @@ interface Check {
   findingNs: number | undefined;
 }
 
-/** Which members are wrong: this one, unknown, or others. */
-const WORST_FIRST = ['this', 'unknown', 'others'] as const;
-type Wrong = (typeof WORST_FIRST)[number];
+const WORST_FIRST: readonly Wrong[] = ['this', 'unknown', 'others'];
 
 /** A difference between members. */
 interface Finding {
@@ -320,16 +319,14 @@ export class Comparison {
     told: ReadonlySet<number>,
   ): Finding | undefined {
     const known = others.filter((each) => each.serviceVersion === own.serviceVersion && isKnown(own, each));
-    const different = known.filter((each) => hash(each) !== hash(own));
-    if (different.length === 0) {
+    const verdict = whoIsWrong(hash(own), known.map(hash), this.#memberIds().length);
+    if (verdict === undefined) {
       return undefined;
     }
-    const ids = different.map(({ memberId }) => memberId).sort();
+    const ids = known.flatMap((each) => (hash(each) === hash(own) ? [] : each.memberId)).sort();
     const where = `${text} position ${own.position} of the log`;
     const runtimes = describeRuntimes([own, ...known]);
-    const like = known.length - different.length + 1;
-    const unlike = Math.max(...different.map((one) => different.filter((each) => hash(each) === hash(one)).length));
-    if (2 * unlike > this.#memberIds().length) {
+    if (verdict === 'this') {
       const fate = 'It answers no calls and takes no snapshots';
       return {
         wrong: 'this',
@@ -338,7 +335,7 @@ export class Comparison {
         text: `this member, ${own.memberId}, is wrong: most others ${where}. ${fate}${runtimes}`,
       };
     }
-    if (2 * like > this.#memberIds().length) {
+    if (verdict === 'others') {
       const wrong = ids.filter((id) => told.has(id));
       const text = `wrong members: ${wrong.join(', ')}. They ${where}, while a majority agrees${runtimes}`;
       return { wrong: 'others', who: wrong.join(), isOpen: wrong.length < ids.length, text };

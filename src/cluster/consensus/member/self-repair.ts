@@ -1,0 +1,98 @@
+import { SECOND_NS } from '../../../agrona/internal.ts';
+import { type AeronArchive, hasDamagedRecording } from '../../../archive/client/mod.ts';
+import type { Aeron } from '../../../client/internal.ts';
+import { type RecordingLog, readRepairNote, writeRepairNote } from '../../files/mod.ts';
+import { ClusterError } from '../../protocol/mod.ts';
+import { Fitness } from '../core/health-reports.ts';
+import { quorumThreshold } from '../core/quorum.ts';
+import type { Admission } from '../peers/admission.ts';
+import type { Failures } from './failures.ts';
+import type { MemberBase } from './member-base.ts';
+import type { MemberCore } from './member-core.ts';
+
+const CHECK_INTERVAL_NS: number = SECOND_NS / 2;
+/** How long the others must have served, because one that has just died still seems to. */
+const STABLE_NS: number = 2 * SECOND_NS;
+/** The delay after a start that could not copy, so that a member without space for a copy does not restart all the time. */
+const RETRY_NS: number = 600 * SECOND_NS;
+
+interface SelfRepairParts extends MemberBase {
+  readonly aeron: Aeron;
+  readonly archive: AeronArchive;
+  readonly admission: Admission;
+  readonly core: MemberCore;
+  readonly failures: Failures;
+  readonly recordingLog: RecordingLog;
+}
+
+/**
+ * Repairs a member whose archive has found damage in the log or in the latest snapshot:
+ *
+ *     it becomes unhealthy ─▶ as the leader, it hands over ─▶ the others are a quorum ─▶ it restarts, and copies the leader's data
+ *
+ * Its state is still right, so it serves for as long as it is needed. With fewer than three members, that is always the case.
+ */
+export class SelfRepair {
+  isDamaged: boolean = false;
+  readonly #p: SelfRepairParts;
+  #nextCheckNs: number = Number.NEGATIVE_INFINITY;
+  #leaveNs: number | undefined;
+
+  constructor(parts: SelfRepairParts) {
+    this.#p = parts;
+  }
+
+  /** @throws AgentTerminationError to restart; PlatformError */
+  poll(nowNs: number): void {
+    if (nowNs < this.#nextCheckNs) {
+      return;
+    }
+    const { context, failures, roster } = this.#p;
+    this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
+    if (this.#leaveNs === undefined) {
+      this.isDamaged = readRepairNote(context.directory) !== undefined;
+      this.#leaveNs = nowNs + (this.isDamaged ? RETRY_NS : STABLE_NS);
+    }
+    if (roster.voters.length < 3) {
+      this.isDamaged = false;
+    } else if (!this.isDamaged && this.#hasFoundDamage) {
+      writeRepairNote(context.directory, 'damaged');
+      this.isDamaged = true;
+    }
+    if (!this.isDamaged || !this.#isDispensable) {
+      this.#leaveNs = Math.max(this.#leaveNs, nowNs + STABLE_NS);
+    } else if (nowNs >= this.#leaveNs) {
+      failures.terminate('this member has damaged files; it copies the data of the leader at its next start', {
+        cause: new ClusterError('FALLEN_BEHIND', 'the log or the latest snapshot is damaged'),
+      });
+    }
+  }
+
+  get #hasFoundDamage(): boolean {
+    const { aeron, archive, recordingLog } = this.#p;
+    return hasDamagedRecording(aeron.countersReader, archive.archiveId, (recordingId) => {
+      const snapshot = recordingLog.entries.findLast((entry) => entry.isValid && entry.recordingId === recordingId);
+      return (
+        recordingId === recordingLog.findLastTermRecordingId() ||
+        (snapshot !== undefined && recordingLog.getLatestSnapshot(snapshot.serviceId)?.recordingId === recordingId)
+      );
+    });
+  }
+
+  /** Whether a quorum of the others has a healthy leader. Of two damaged members, the one with the lower id goes first. */
+  get #isDispensable(): boolean {
+    const { admission, core, roster } = this.#p;
+    const { isInElection, leaderMemberId, memberId } = core;
+    const fitnessOf = (id: number): number | undefined => core.health.reports.of(id)?.fitness;
+    const serving = roster.voters.filter(
+      ({ id }) =>
+        fitnessOf(id) !== undefined && !core.health.reports.isOverdue(id) && admission.leaderOf(id) === leaderMemberId,
+    );
+    return (
+      !isInElection &&
+      serving.length >= quorumThreshold(roster.voters.length) &&
+      fitnessOf(leaderMemberId) === Fitness.HEALTHY &&
+      serving.every(({ id }) => id > memberId || fitnessOf(id) === Fitness.HEALTHY)
+    );
+  }
+}

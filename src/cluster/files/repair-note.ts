@@ -1,0 +1,24 @@
+import type { MemberDirectory } from './member-directory.ts';
+
+/**
+ * What a running member has found wrong with its data, for its next start:
+ *
+ *     damaged    a part cannot be read                   it copies the leader's data if there is a leader
+ *     misread    it has applied one damaged entry        it waits for a leader, and copies its data
+ *     diverged   a majority has other entries            it refuses to start
+ */
+export type RepairNote = (typeof NOTES)[number];
+const NOTES = ['damaged', 'misread', 'diverged'] as const;
+
+/** Never replaces a note by a milder one. @throws PlatformError */
+export function writeRepairNote(directory: MemberDirectory, note: RepairNote): void {
+  if (NOTES.indexOf(note) > NOTES.indexOf(directory.read('needs-repair') as RepairNote)) {
+    directory.replace('needs-repair', note);
+  }
+}
+
+/** @throws PlatformError */
+export function readRepairNote(directory: MemberDirectory): RepairNote | undefined {
+  const text = directory.read('needs-repair');
+  return NOTES.find((note) => note === text);
+}

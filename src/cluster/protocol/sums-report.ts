@@ -1,0 +1,62 @@
+import { AtomicBuffer } from '../../agrona/internal.ts';
+import { type MemberSumsDecoder, MemberSumsEncoder, MessageHeaderEncoder } from '../codecs/mod.ts';
+
+/** A report with more is cut. Its message then fits into the shortest term. */
+export const MAX_REPORTED_SUMS: number = 128;
+const SUMS_LENGTH: number = 20;
+const GROUP_HEADER_LENGTH: number = 4;
+
+/** The sums, modulo 2^32, over the entries that a service has applied between its start and a position. */
+export interface Sums {
+  readonly position: number;
+  /** Of the hashes of the entries. */
+  readonly log: number;
+  /** Of the hashes of their results. */
+  readonly results: number;
+  /** The number of entries whose results cannot be compared. */
+  readonly gaps: number;
+}
+
+/** What a service tells those of the other members. Java members and earlier versions neither send nor read it. */
+export interface SumsReport {
+  readonly memberId: number;
+  /** The number of voters. The consensus module that receives the report fills it in. */
+  readonly memberCount: number;
+  /** A range of the log for which the sender wants more sums; both are 0 for none. */
+  readonly askFrom: number;
+  readonly askTo: number;
+  /** In ascending order of their positions. */
+  readonly sums: readonly Sums[];
+}
+
+/** Returns a buffer with exactly the message. */
+export function encodeSumsReport(report: SumsReport): AtomicBuffer {
+  const fixedLength = MessageHeaderEncoder.ENCODED_LENGTH + MemberSumsEncoder.BLOCK_LENGTH + GROUP_HEADER_LENGTH;
+  const buffer = AtomicBuffer.allocate(fixedLength + report.sums.length * SUMS_LENGTH);
+  const group = new MemberSumsEncoder()
+    .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+    .askFrom(report.askFrom)
+    .askTo(report.askTo)
+    .memberId(report.memberId)
+    .memberCount(report.memberCount)
+    .sumsCount(report.sums.length);
+  for (const { position, log, results, gaps } of report.sums) {
+    group.next().logPosition(position).log(log).results(results).gaps(gaps);
+  }
+  return buffer;
+}
+
+export function decodeSumsReport(message: MemberSumsDecoder): SumsReport {
+  const sums: Sums[] = [];
+  for (const group = message.sums(); group.hasNext() && sums.length < MAX_REPORTED_SUMS; ) {
+    const each = group.next();
+    sums.push({ position: each.logPosition(), log: each.log(), results: each.results(), gaps: each.gaps() });
+  }
+  return {
+    askFrom: message.askFrom(),
+    askTo: message.askTo(),
+    memberId: message.memberId(),
+    memberCount: message.memberCount(),
+    sums: sums.sort((a, b) => a.position - b.position),
+  };
+}

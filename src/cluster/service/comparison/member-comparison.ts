@@ -1,0 +1,107 @@
+import { AeronError, AeronEvent, AgentTerminationError, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
+import { MemberDirectory, type RepairNote, writeRepairNote } from '../../files/mod.ts';
+import { ClusterRole, encodeSumsReport, type SumsReport } from '../../protocol/mod.ts';
+import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
+import type { ServiceCluster } from '../state/service-cluster.ts';
+import type { EntrySums } from './entry-sums.ts';
+import { type Difference, type Subject, SumsComparison } from './sums-comparison.ts';
+
+const POLL_INTERVAL_NS: number = 20 * MILLISECOND_NS;
+/** How long the members get to narrow a difference down to one entry, and to find a majority. */
+const PATIENCE_NS: number = SECOND_NS;
+/** A warning is repeated, so that tools can tell whether it still applies. */
+const REPEAT_NS: number = 60 * SECOND_NS;
+const ADVICE: Readonly<Record<Subject, string>> = {
+  log: 'Keep the data of all members, and see "A member cannot follow" in docs/operate/troubleshooting.md',
+  results:
+    'A failover can change what clients have seen. Give all members the same code, settings and files; see "When members differ" ' +
+    'in docs/aeron/changing-the-code.md',
+};
+
+/**
+ * Exchanges sums with the services of the other members, through the consensus module, and acts on a difference:
+ *
+ *     a majority has another entry, and the same log otherwise   ─▶ it is damage: the member restarts, and copies the leader's data
+ *     a majority has other entries                               ─▶ these may be the only copy of calls: it exits, and keeps them
+ *     any other difference, or one of the results                ─▶ a warning
+ */
+export class MemberComparison {
+  readonly #cluster: ServiceCluster;
+  readonly #proxy: ConsensusModuleProxy;
+  readonly #comparison: SumsComparison;
+  readonly #reported: Map<string, { readonly warning: Error; readonly timeNs: number }> = new Map();
+  #nowNs: number = Number.NEGATIVE_INFINITY;
+  #differsSinceNs: number | undefined;
+
+  constructor(cluster: ServiceCluster, proxy: ConsensusModuleProxy, sums: EntrySums) {
+    this.#cluster = cluster;
+    this.#proxy = proxy;
+    this.#comparison = new SumsComparison(sums);
+  }
+
+  hear(report: SumsReport): void {
+    this.#comparison.hear(report, this.#cluster.aeron.context.platform.clock.nanoTime());
+  }
+
+  /** @throws AgentTerminationError if a majority has another log */
+  poll(nowNs: number): void {
+    const { memberId, role } = this.#cluster;
+    if (memberId < 0 || nowNs - this.#nowNs < POLL_INTERVAL_NS) {
+      return;
+    }
+    this.#nowNs = nowNs;
+    const report = this.#comparison.poll(memberId, role === ClusterRole.LEADER, nowNs);
+    if (report !== undefined) {
+      this.#proxy.tryOffer(encodeSumsReport(report));
+    }
+    const { difference } = this.#comparison;
+    this.#differsSinceNs = difference && (this.#differsSinceNs ?? nowNs);
+    if (difference === undefined) {
+      this.#reported.clear();
+    } else if (
+      (difference.isNarrow && difference.wrong !== 'unknown') ||
+      nowNs - this.#differsSinceNs! >= PATIENCE_NS
+    ) {
+      this.#act(difference);
+    }
+  }
+
+  #act(difference: Difference): void {
+    const { subject, wrong, isNarrow, isOnlyOne } = difference;
+    if (subject === 'log' && wrong === 'this') {
+      throw this.#leave(describe(difference), isNarrow && isOnlyOne ? 'misread' : 'diverged');
+    }
+    const key = `${subject} ${wrong}`;
+    const last = this.#reported.get(key);
+    if (last === undefined || this.#nowNs - last.timeNs >= REPEAT_NS) {
+      const warning = last?.warning ?? new AeronEvent('MEMBERS_DIFFER', `${describe(difference)}. ${ADVICE[subject]}`);
+      this.#reported.set(key, { warning, timeNs: this.#nowNs });
+      this.#cluster.errorHandler(warning);
+    }
+  }
+
+  #leave(what: string, note: RepairNote): AgentTerminationError {
+    const { aeron, context } = this.#cluster;
+    writeRepairNote(MemberDirectory.ofCluster(aeron.context.platform.files, context.clusterDir), note);
+    const cause =
+      note === 'misread'
+        ? new AeronError('FALLEN_BEHIND', `${what}. It copies the data of the leader at its next start`)
+        : new AeronError(
+            'MEMBERS_DIFFER',
+            `${what}. It keeps its data: see "A member cannot follow" in docs/operate/troubleshooting.md`,
+          );
+    return new AgentTerminationError(cause.message, { cause });
+  }
+}
+
+function describe({ subject, from, to, wrong, memberIds, isNarrow }: Difference): string {
+  const who = `member${memberIds.length > 1 ? 's' : ''} ${memberIds.join(', ')}`;
+  const what = subject === 'log' ? 'log' : 'replies, timers, service messages or errors';
+  const where = isNarrow ? `at the entry that ends at log position ${to}` : `between log positions ${from} and ${to}`;
+  const verdict = {
+    this: 'a majority agrees, and this member does not',
+    others: 'a majority agrees with this member',
+    unknown: 'no majority agrees',
+  }[wrong];
+  return `this member differs from ${who} in its ${what}, first ${where}; ${verdict}`;
+}
