@@ -127,6 +127,11 @@ export class SimulatedMember {
     return this.#counters?.find(AeronCounters.CLUSTER_LEADERSHIP_TERM_ID_TYPE_ID)?.get();
   }
 
+  /** @internal The number of snapshots since its start; undefined while the member is dead. */
+  get snapshotCount(): number | undefined {
+    return this.#counters?.find(AeronCounters.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID)?.get();
+  }
+
   /**
    * Whether its consensus module is in normal operation: it has started, and is neither suspended, taking a
    * snapshot, nor shutting down.

@@ -113,6 +113,20 @@ export class FileNode {
     }
   }
 
+  /** Returns up to `limit` bytes from the start of the file, as processes see them or as the device has them. */
+  inspect(isDurable: boolean, limit: number): Uint8Array {
+    const durable = isDurable ? this.#durable : undefined;
+    const bytes = new Uint8Array(Math.min(limit, durable?.length ?? this.#length));
+    if (durable === undefined) {
+      this.read(bytes, 0);
+      return bytes;
+    }
+    for (let at = 0; at < bytes.length; at += BLOCK_LENGTH) {
+      bytes.set(durable.blocks.get(blockOf(at))?.subarray(0, bytes.length - at) ?? [], at);
+    }
+    return bytes;
+  }
+
   write(source: Uint8Array, position: number): void {
     this.#growTo(position + source.length);
     let done = 0;

@@ -188,6 +188,21 @@ export class SimulatedDisk {
     this.#unsyncedChanges = [];
   }
 
+  /**
+   * @internal Returns up to `limit` bytes of a file as processes see it, and as a power failure would leave it at least. A missing
+   * file is empty. The path is relative to the mount point. This is no operation of the disk: it takes no time and never fails.
+   */
+  inspect(path: string, limit: number = Number.POSITIVE_INFINITY): readonly [cached: Uint8Array, durable: Uint8Array] {
+    const read = (isDurable: boolean): Uint8Array => {
+      let node: Node | undefined = this.root;
+      for (const name of path.split('/').filter(Boolean)) {
+        node = node?.kind === 'directory' ? node[isDurable ? 'durableEntries' : 'entries'].get(name) : undefined;
+      }
+      return node?.kind === 'file' ? node.inspect(isDurable, limit) : new Uint8Array(0);
+    };
+    return [read(false), read(true)];
+  }
+
   /** Simulates a power failure. No file may be open or mapped any more. */
   crash(options: CrashOptions): void {
     const count = this.#unsyncedChanges.length;

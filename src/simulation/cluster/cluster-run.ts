@@ -139,10 +139,9 @@ export class ClusterRun implements ClusterStage {
   #onPrint(host: string, text: string): void {
     const state = onMemberEvent(this.story, host, text);
     if (state !== undefined) {
-      this.onEdge(
-        state,
-        this.members.findIndex(({ scenario }) => scenario.name === host),
-      );
+      const memberId = this.members.findIndex(({ scenario }) => scenario.name === host);
+      this.members[memberId]?.onElectionState(state);
+      this.onEdge(state, memberId);
     }
   }
 

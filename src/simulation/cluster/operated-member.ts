@@ -6,10 +6,11 @@ import type { ClusterSettings } from '../member-components.ts';
 import { SimulatedMember } from '../simulated-member.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { copyMember } from './copy-member.ts';
+import { Durability } from './durability.ts';
 import type { LogJournal } from './log-journal.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
 import { RegisterService, type ServiceObserver } from './register-service.ts';
-import type { MemberScenario } from './scenario.ts';
+import type { Edge, MemberScenario } from './scenario.ts';
 
 export const COPIED_SNAPSHOT = 'purge: a member has copied a snapshot';
 export const USUAL_CAPACITY = 64 * 1024 ** 3;
@@ -40,6 +41,9 @@ export class OperatedMember {
   #fills = 0;
   /** The position up to which it had recorded the log when it lost its files. */
   #lostPosition = 0;
+  /** undefined without syncs. */
+  readonly #durability: Durability | undefined;
+  #snapshotCount: number = 0;
 
   constructor(stage: ClusterStage, id: number, scenario: MemberScenario, settings: ClusterSettings) {
     const { name, address, clockDriftPpm, clockOffsetMs, isOneLoop, syncLatencyNs } = scenario;
@@ -49,6 +53,11 @@ export class OperatedMember {
     const onError = (component: string, error: unknown) => {
       const line = inALine(error);
       stage.story.tell(`${name} ${component}: ${line}`);
+      if (
+        /this member differs from|have committed different logs|gets no vote|has damaged files; it copies/.test(line)
+      ) {
+        this.#failIf(`raises a false alarm: ${line}`);
+      }
       if (line.includes('has copied the latest snapshot')) {
         stage.story.visit(COPIED_SNAPSHOT);
       }
@@ -59,6 +68,7 @@ export class OperatedMember {
     };
     this.#member = new SimulatedMember(host, { id, settings, variables, isOneLoop, onError });
     this.#member.disk.set({ syncLatencyNs });
+    this.#durability = settings.fileSyncLevel > 0 ? new Durability(this.#member.disk) : undefined;
   }
 
   get host(): SimulatedHost {
@@ -125,6 +135,15 @@ export class OperatedMember {
     return this.isRunning && !this.#member.isInElection && this.leadershipTermId === leader?.leadershipTermId;
   }
 
+  /** Called when its election enters a state. */
+  onElectionState(state: Edge): void {
+    if (state === 'CANDIDATE_BALLOT' || state === 'FOLLOWER_BALLOT') {
+      this.#failIf(this.#durability?.checkVote());
+    } else if (state === 'FOLLOWER_CATCHUP' || state === 'CLOSED') {
+      this.#failIf(this.#durability?.checkTerm());
+    }
+  }
+
   /** Checks whether the member is running, and restarts it when it is time. */
   check(): void {
     const member = this.#member;
@@ -137,6 +156,11 @@ export class OperatedMember {
     }
     if (member.isRunning) {
       const { leadershipTermId } = this;
+      const { snapshotCount = 0 } = member;
+      if (snapshotCount > this.#snapshotCount) {
+        this.#failIf(this.#durability?.checkSnapshot());
+      }
+      this.#snapshotCount = snapshotCount;
       this.hasData ||= member.electionState === ElectionState.CLOSED && (member.commitPosition ?? 0) > 0;
       if (leadershipTermId !== undefined && member.isLeader) {
         this.#stage.journals[0]!.onLeader(leadershipTermId, member.id, 'its counters');
@@ -308,6 +332,12 @@ export class OperatedMember {
 
   describe(): string {
     return `${this.scenario.name}: ${this.#member.describe()}, service at ${this.logPosition}`;
+  }
+
+  #failIf(problem: string | undefined): void {
+    if (problem !== undefined) {
+      this.#stage.fail(`${this.scenario.name} ${problem}`);
+    }
   }
 
   #observerOf(journal: LogJournal): ServiceObserver {

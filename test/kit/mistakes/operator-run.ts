@@ -6,6 +6,7 @@ import { Draw, type SimulatedMember } from '../../../src/simulation/internal.ts'
 import type { SuiteOptions } from '../../../src/simulation/suite.ts';
 import { Customers } from './customers.ts';
 import { Site } from './site.ts';
+import { chooseBit, imageOf, type STORAGE_MISTAKES } from './storage-mistakes.ts';
 
 export const MISTAKES = ['lost disk', 'foreign volume', 'edited code', 'rebuild', 'restore'] as const;
 export const FAULTS = ['lagging member', 'snapshot', 'reboot', 'power cut', 'partition'] as const;
@@ -15,7 +16,7 @@ const START_MS = 300;
 
 /** Mistakes and faults that overlap. */
 export interface Incident {
-  readonly mistakes: readonly (typeof MISTAKES)[number][];
+  readonly mistakes: readonly ((typeof MISTAKES)[number] | keyof typeof STORAGE_MISTAKES)[];
   readonly faults: readonly (typeof FAULTS)[number][];
 }
 
@@ -38,6 +39,7 @@ export class OperatorRun {
   /** Members whose disks hold another cluster or timeline. */
   readonly #foreign = new Set<SimulatedMember>();
   #backups = 0;
+  #damaged: SimulatedMember | undefined;
 
   constructor(scenario: OperatorScenario, options: SuiteOptions) {
     const { seed, members, loss } = scenario;
@@ -78,7 +80,10 @@ export class OperatorRun {
     for (const what of [...mistakes, ...faults]) {
       site.story.visit(`fault: ${what}`);
     }
-    await site.sleep(600);
+    const rollBack = has('rolled-back disk') ? imageOf(site, victim) : undefined;
+    const flip = has('flipped bit') ? chooseBit(site, victim, draw) : undefined;
+    // The archive writes its hashes once a second.
+    await site.sleep(flip === undefined ? 600 : 1200);
 
     const restore = has('restore') ? await this.#backUp() : undefined;
     const down = new Set<SimulatedMember>();
@@ -105,6 +110,16 @@ export class OperatorRun {
       const isForgotten = members.length > 1 && draw.chance(0.4);
       members.filter((member) => !isForgotten || member !== victim).forEach(restore);
       isForgotten && this.#foreign.add(victim);
+    }
+    const replace = has('cloned volume') ? imageOf(site, draw.pick([lagging, intact])) : rollBack;
+    if (replace !== undefined) {
+      stop(victim);
+      replace(victim);
+    }
+    if (flip !== undefined) {
+      draw.chance(0.5) && stop(victim);
+      flip();
+      this.#damaged = victim;
     }
     if (has('lost disk') || has('foreign volume')) {
       stop(victim);
@@ -175,7 +190,11 @@ export class OperatorRun {
     for (const member of site.cluster.members) {
       const isEdited = site.builds[member.id] !== 0;
       const isForeign = this.#foreign.delete(member);
-      if (!member.isRunning) {
+      if (!member.isRunning && member === this.#damaged) {
+        // Without a leader, it exits with a damaged snapshot, and its supervisor starts it again.
+        assert.match(site.reports[member.id]!, /damaged|not what was recorded|cannot be loaded/);
+        member.kill();
+      } else if (!member.isRunning) {
         assert(isEdited || isForeign, `member ${member.id} has exited although nothing is wrong with it`);
         assert.match(site.reports[member.id]!, /ANSWERS_CHANGED|IDENTITY_MISMATCH/);
       }

@@ -1,13 +1,17 @@
 import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
 import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
 import { simplest } from '../simulation/kit-suite.ts';
-import { FAULTS, MISTAKES, OperatorRun, type OperatorScenario } from './operator-run.ts';
+import { FAULTS, type Incident, MISTAKES, OperatorRun, type OperatorScenario } from './operator-run.ts';
+import { STORAGE_MISTAKES } from './storage-mistakes.ts';
+
+const STORAGE = Object.keys(STORAGE_MISTAKES) as (keyof typeof STORAGE_MISTAKES)[];
 
 export const operatorSuite = {
   name: 'operator',
-  description: 'lost disks, foreign volumes, changed code and restores, with other faults and live clients',
+  description:
+    'lost, foreign, cloned, old and damaged disks, changed code and restores, with other faults and live clients',
   visitable: [
-    ...[...MISTAKES, ...FAULTS].map((fault) => `fault: ${fault}`),
+    ...[...MISTAKES, ...STORAGE, ...FAULTS].map((fault) => `fault: ${fault}`),
     ...['ANSWERS_CHANGED', 'COPY_DIFFERS', 'IDENTITY_MISMATCH'].map((code) => `reported: ${code}`),
     ...['client: timeline changed', 'client: topic reset'],
   ],
@@ -23,11 +27,20 @@ function drawScenario(seed: number): OperatorScenario {
   const members = draw.chance(0.15) ? 1 : 3;
   // Nothing can save the only copy from a lost disk.
   const possible = MISTAKES.filter((mistake) => members > 1 || !['lost disk', 'foreign volume'].includes(mistake));
-  const incidents = Array.from({ length: draw.pick([1, 1, 2]) }, () => ({
+  const incidents: Incident[] = Array.from({ length: draw.pick([1, 1, 2]) }, () => ({
     mistakes: draw.some(possible, draw.between(1, 2)),
     faults: FAULTS.filter(() => draw.chance(0.5)),
   }));
-  return { seed, members, loss: draw.pick([0, 0.01]), incidents };
+  const loss = draw.pick([0, 0.01]);
+  if (members > 1) {
+    const mistake = draw.pick(STORAGE);
+    const excluded: readonly string[] = STORAGE_MISTAKES[mistake];
+    incidents.push({
+      mistakes: [mistake],
+      faults: FAULTS.filter((fault) => draw.chance(0.5) && !excluded.includes(fault)),
+    });
+  }
+  return { seed, members, loss, incidents };
 }
 
 async function play(scenario: OperatorScenario, options: SuiteOptions): Promise<SeedOutcome> {

@@ -1,0 +1,58 @@
+import type { FileSystem } from '../../../src/platform/mod.ts';
+import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
+import type { Draw, SimulatedMember } from '../../../src/simulation/internal.ts';
+import type { Site } from './site.ts';
+
+/**
+ * What can happen to the disk of one member, with the faults that it is not combined with. No member present could know of a
+ * rollback while the only other one with the calls is away. A power cut loses hashes that were not synced.
+ */
+export const STORAGE_MISTAKES = {
+  'rolled-back disk': ['reboot', 'partition'],
+  'cloned volume': [],
+  'flipped bit': ['power cut'],
+} as const;
+
+/** Copies the files of a member as a VM snapshot does. Returns a function that puts them in the place of those of a dead member. */
+export function imageOf({ world }: Site, source: SimulatedMember): (member: SimulatedMember) => void {
+  const image = world.host(`image ${world.hosts.size}`, { addresses: [`10.0.9.${world.hosts.size}`] });
+  copyMember(source.host, image);
+  return (member) => {
+    member.wipe();
+    copyMember(image, member.host);
+  };
+}
+
+/** Chooses a bit in the recordings of a member, or in their hashes. Returns a function that flips it. */
+export function chooseBit({ story }: Site, member: SimulatedMember, draw: Draw): () => void {
+  const onDisk = <Result>(use: (files: FileSystem) => Result): Result => {
+    const process = member.host.process('cosmic ray');
+    const result = use(process.platform.files);
+    process.kill();
+    return result;
+  };
+  const usedLength = (files: FileSystem, path: string) =>
+    files
+      .readWhole(path)
+      .subarray(0, 128 * 1024)
+      .findLastIndex((byte) => byte !== 0) + 1;
+  const [path, length] = onDisk((files) =>
+    draw.pick(
+      files
+        .list('/archive')
+        .filter((name) => name.includes('.rec'))
+        .map((name) => [`/archive/${name}`, usedLength(files, `/archive/${name}`)] as const)
+        .filter(([, used]) => used > 0),
+    ),
+  );
+  const [offset, bit] = [draw.between(0, length - 1), draw.between(0, 7)];
+  return () =>
+    onDisk((files) => {
+      if (files.exists(path)) {
+        story.tell(`bit ${bit} at ${offset} of ${path} flips on member ${member.id}`);
+        const file = files.open(path, 'r+');
+        file.write(Uint8Array.of(files.readWhole(path)[offset]! ^ (1 << bit)), 0, 1, offset);
+        file.close();
+      }
+    });
+}
