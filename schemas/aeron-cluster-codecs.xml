@@ -794,11 +794,13 @@
     <field name="askTo" id="2" type="logPosition_t" description="Its end; 0 for none"/>
     <field name="memberId" id="3" type="int32" description="Member id of the sender"/>
     <field name="memberCount" id="4" type="int32" description="Number of voters, from the consensus module of the receiver"/>
+    <field name="program" id="11" type="int32" description="Hash of the scripts of the service"/>
     <group name="sums" id="5" description="In log order" dimensionType="groupSizeEncoding">
       <field name="logPosition" id="6" type="logPosition_t" description="End of an entry"/>
       <field name="log" id="7" type="int32" description="Sum of the hashes of the entries since the service started"/>
       <field name="results" id="8" type="int32" description="Sum of the hashes of their results"/>
       <field name="gaps" id="9" type="int32" description="Number of entries whose results are unknown"/>
+      <field name="answers" id="10" type="int32" description="Number of entries that the sender has answered as the leader"/>
     </group>
   </sbe:message>
 </sbe:messageSchema>

@@ -73,7 +73,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'cluster/client': { imports: [...BASE, 'client', 'cluster/codecs', 'cluster/protocol'] },
   'cluster/service': {
     imports: [...CLUSTER, 'platform/guard'],
-    folders: 'api consensus-module times state log snapshots replay',
+    folders: 'api consensus-module times state comparison log snapshots replay',
   },
   'cluster/standby': { imports: [...CLUSTER, 'cluster/consensus', 'cluster/purge', 'cluster/admin'] },
   'cluster/admin': { imports: CLUSTER },

@@ -31,7 +31,12 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'Consensus rules': ['cluster/consensus/model/model.slow', 'ci/consensus-mutants'],
     'Crashes and disks': ['faults/faults', 'kit/frozen-disk.slow', 'cluster/consensus/damaged-files.slow'],
     'Foreign data': ['cluster/consensus/identity.slow', 'kit/wrong-storage.slow'],
-    'Equal logs and results': ['cluster/consensus/same-log.slow', 'cluster/service/different-results.slow'],
+    'Equal logs and results': [
+      'cluster/consensus/same-log.slow',
+      'cluster/service/different-results.slow',
+      'cluster/service/disputed-results.slow',
+    ],
+    Repairs: ['launch/member-data.slow'],
     Queries: ['kit/client/query-order.slow', 'kit/reads.slow'],
     Tables: ['kit/table/followed.slow', 'kit/table/small-heap.slow'],
     Migrations: ['kit/migration/switches.slow', 'kit/migration/late-writes.slow', 'kit/releases/undone-migration.slow'],

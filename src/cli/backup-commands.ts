@@ -1,7 +1,7 @@
 import { type Command, command } from './command.ts';
 import { address, count, credentials, duration, modulePath, restorePoint, retention, text, toggle } from './flags.ts';
 
-/** The commands that take and restore backups. */
+/** The commands that take and restore backups, and repair a member. */
 export const BACKUP_COMMANDS: readonly Command[] = [
   command({
     names: ['backup'],
@@ -68,5 +68,23 @@ export const BACKUP_COMMANDS: readonly Command[] = [
       'in set-aside, or stay in the object store. See docs/operate/backup-and-recovery.md.',
     interrupted: 'The restore was cancelled, and its download was deleted.',
     run: async (line) => (await import('./cluster/restore.ts')).restore(line),
+  }),
+  command({
+    names: ['repair'],
+    group: 'cluster',
+    words: '[members]',
+    cluster: { takes: 'members' },
+    flags: {
+      dir: text('the data directory of the stopped member, such as data/bank-0', 'directory'),
+      yes: toggle('does not ask if the others may lack something that this member has'),
+      credentials,
+    },
+    summary: "sets a member's data aside, so that it copies that of the others",
+    example: 'repair a:9000,b:9000,c:9000 --dir data/bank-0',
+    details:
+      'It first checks that the leader has all that the member has committed, and asks if that is in doubt. The old data moves ' +
+      'to the folder replaced beside it. Start the member afterwards. See docs/operate/troubleshooting.md.',
+    interrupted: 'Nothing was changed.',
+    run: async (line) => (await import('./cluster/repair.ts')).repair(line),
   }),
 ];

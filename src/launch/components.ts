@@ -11,10 +11,10 @@ import type { ConsensusModuleExtension, ConsensusModuleOptions } from '../cluste
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
 import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
-import { installGuard } from '../platform/guard/mod.ts';
 import type { Platform } from '../platform/mod.ts';
-import { loadService, type ServiceModule } from '../threads/mod.ts';
+import type { ServiceModule } from '../threads/mod.ts';
 import { loadAuthenticator } from './authenticator-module.ts';
+import { loadChecked } from './load-checked.ts';
 import type { NodeParts } from './node-parts.ts';
 import { loadSupplierModule } from './supplier-module.ts';
 
@@ -157,7 +157,7 @@ async function loadServiceContainer(
 ): Promise<ClientComponent> {
   const { ServiceContainerEngine, SERVICE_OPTIONS } = await import('../cluster/service/mod.ts');
   const isGuarded = findOption(SERVICE_OPTIONS, 'determinismGuard', given, platform) === true;
-  const service = 'serviceModule' in given ? await loadVerified(given, isGuarded ? loadGuarded : loadService) : given;
+  const service = 'serviceModule' in given ? await loadChecked(given, isGuarded) : given;
   const { credentialsSupplier } = await loadAuthenticator(
     findOption(SERVICE_OPTIONS, 'authenticatorModule', given, platform),
   );
@@ -173,33 +173,6 @@ async function loadServiceContainer(
     idleStrategy: (platform) => idleStrategyOf(SERVICE_OPTIONS, options, platform),
     launch: (world) => ServiceContainerEngine.launch({ ...options, ...world }),
   };
-}
-
-/** @param module has `replayCheck` if it is the service of `serveMember` */
-async function loadVerified(
-  { replayCheck, ...module }: ServiceModule & { readonly replayCheck?: { readonly accepted: string | undefined } },
-  load: (module: ServiceModule) => Promise<GivenServiceOptions>,
-): Promise<GivenServiceOptions> {
-  if (replayCheck === undefined) {
-    return load(module);
-  }
-  const { verifiedService } = await import('../cluster/service/mod.ts');
-  const { identifyCode } = await import('./member/service-code.ts');
-  const { service, code } = await identifyCode(String(module.serviceModule), () => load(module));
-  return { ...service, clusteredService: verifiedService(service.clusteredService!, { ...replayCheck, code }) };
-}
-
-/**
- * Loads a service under the determinism guard, so that the guard also covers functions that its modules store while
- * loading, as in `const { now } = Date`.
- */
-async function loadGuarded(module: ServiceModule): Promise<GivenServiceOptions> {
-  const endGuard = installGuard();
-  try {
-    return await loadService(module);
-  } finally {
-    endGuard();
-  }
 }
 
 function idleStrategyOf(

@@ -9,6 +9,7 @@ import { type NodeParts, PARTS } from './node-parts.ts';
 const PREFIX = 'AERON_';
 /** The variables that only `serveMember` and `serve` apply, with the alternative for other launchers. */
 const MEMBER_VARIABLES = {
+  AERON_FOUNDING_PERMIT: 'set aeron.cluster.join once the cluster exists',
   AERON_MONITOR: 'run `aeron metrics` beside it',
   AERON_RETENTION: 'set aeron.cluster.retention.seconds and aeron.cluster.purge.log',
 };

@@ -23,6 +23,7 @@ export {
   watchdog,
   withProperties,
 } from '../threads/mod.ts';
+export { type AdminOptions, type Connection, openConnection, parseAddresses } from './admin-connection.ts';
 export { Archive } from './archive.ts';
 export { ArchivingMediaDriver } from './archiving-media-driver.ts';
 export { ClusterNode, type ClusterNodeOptions } from './cluster-node.ts';
@@ -38,6 +39,7 @@ export { ownDirectory } from './directory-owner.ts';
 export type { LaunchSettings } from './launch-settings.ts';
 export { type LogFields, type Logger, type LogOptions, logTargetOf, newLog, warnTo } from './log.ts';
 export { MediaDriver } from './media-driver.ts';
+export { isInOnePlace } from './member/auto-repair.ts';
 export { MEMBER_OPTIONS, type MemberOptions } from './member/member-options.ts';
 export { addressOf } from './member/member-ports.ts';
 export { checkUnsecuredStart } from './member/member-security.ts';

@@ -10,6 +10,7 @@ export { deployWith, releasesWith } from './deploy.ts';
 export { manageEffects } from './manage-effects.ts';
 export * from './mod.ts';
 export { copyForReading, followForReading } from './reading-copy.ts';
+export { repair } from './repair.ts';
 export { type LockRequest, type LockResult, setRestartLock } from './restart-lock.ts';
 export { RestartSteps } from './restart-steps.ts';
 export { restoreMembers } from './restore.ts';
@@ -17,6 +18,7 @@ export { withClient } from './reviewed-deploy.ts';
 export { COMPARISON_MS, type RestartedCluster, restartInTurn, untilHealthy } from './rolling-restart.ts';
 export { runEsbuild } from './run-esbuild.ts';
 export { definitionIn, kitServiceIn, serviceOf } from './service-module.ts';
+export { setAside } from './set-aside.ts';
 export { skipCall } from './skip-call.ts';
 export {
   createBackupKeys,

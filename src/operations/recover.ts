@@ -1,4 +1,4 @@
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { type IdentityRecord, NodeStateFile, readIdentityRecord } from '../cluster/files/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform, requireNode } from '../platform/native/internal.ts';
@@ -75,27 +75,13 @@ function readSurvivor(name: string): Survivor {
       ...log,
       name,
       directory,
-      commitPosition: Math.min(log.position, commitPositionIn(files.clusterDir)),
+      // Standbys and backups get only what is committed.
+      commitPosition: Math.min(log.position, NodeStateFile.commitPositionIn(platform, files.clusterDir) ?? Infinity),
       identity: readIdentityRecord(sideFiles),
       snapshotTermId: snapshots.at(-1)?.leadershipTermId ?? 0,
     };
   } finally {
     files.close();
-  }
-}
-
-function commitPositionIn(clusterDir: string): number {
-  const platform = nativePlatform();
-  if (!platform.files.exists(join(clusterDir, NodeStateFile.FILENAME))) {
-    return Infinity; // Standbys and backups have no vote, and get only what is committed.
-  }
-  try {
-    const state = new NodeStateFile(platform, clusterDir, false, 0);
-    const position = state.commitPosition();
-    state.close();
-    return position;
-  } catch {
-    return 0; // A damaged or read-only file must not prevent the recovery of the log.
   }
 }
 

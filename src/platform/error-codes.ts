@@ -229,7 +229,7 @@ export const ERROR_CODES = {
   ],
   DAMAGED_LOG: [
     'A member cannot read the log that came after its latest snapshot.',
-    'If the other members can elect a leader, start this one with an empty directory. Otherwise restore all members from one backup.',
+    'If the other members can elect a leader, run `aeron repair` for this one. Otherwise restore all members from one backup.',
   ],
   DAMAGED_OBJECT: [
     'An object of a backup in S3 is truncated, altered or renamed.',
@@ -279,7 +279,7 @@ export const ERROR_CODES = {
   ],
   DUPLICATE_TERM: [
     'The recording log has an entry for this leadership term already.',
-    'Restart the member. If the error comes back, empty its cluster directory: it then copies the log from the others.',
+    'Restart the member. If the error comes back, run `aeron repair`: it then copies the log from the others.',
   ],
   EACCES: [
     'The system does not allow this process to use the file, directory or port.',
@@ -322,7 +322,7 @@ export const ERROR_CODES = {
   EINVAL: ['The system or the platform does not accept a value.', 'The message names the operation and the value.'],
   EIO: [
     'The device has failed to read or write.',
-    'Look into the log of the system, and replace the disk if it is broken. A member can restart with an empty directory.',
+    'Look into the log of the system, and replace the disk if it is broken. After `aeron repair`, a member copies the data of the others.',
   ],
   EISDIR: ['There is a directory where a file is needed.', 'Correct the path.'],
   EMFILE: ['This process has too many open files.', 'Raise `ulimit -n`.'],
@@ -483,7 +483,7 @@ export const ERROR_CODES = {
   INVALID_MESSAGE_TYPE: ['A message type of a ring buffer is below 1.', 'Use a number from 1.'],
   INVALID_NODE_STATE: [
     'The file in which a member stores its votes is damaged. Without it the member might vote twice in a term.',
-    'Start the member with an empty directory while the others have a leader. On the only member, delete the file instead.',
+    'Run `aeron repair` for the member while the others have a leader. On the only member, delete the file instead.',
   ],
   INVALID_PAGE_SIZE: [
     'The page size of log buffers is not a power of two, or beyond its limits.',
@@ -584,7 +584,7 @@ export const ERROR_CODES = {
   ],
   LOST_RECORDING_LOG: [
     'The file `recording.log` of a member is missing or empty, and its archive does not have all the data needed to recreate it.',
-    'If the other members can elect a leader, start this one with an empty directory. Otherwise restore all members from one backup.',
+    'If the other members can elect a leader, run `aeron repair` for this one. Otherwise restore all members from one backup.',
   ],
   LOW_STORAGE: [
     'The file system of the driver has little free space left.',
@@ -636,7 +636,7 @@ export const ERROR_CODES = {
   ],
   MEMBERS_DIFFER: [
     'The service of one member has had other results than the others, or has been given another log.',
-    'The message says which member is wrong, if that is known. See [When members differ](../operate/divergence.md).',
+    'The message says which member is wrong, if that is known. See When members differ, for [the kit](../operate/divergence.md) or [a plain service](../aeron/changing-the-code.md#when-members-differ).',
   ],
   MEMORY_FULL: [
     'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little.',
@@ -783,7 +783,7 @@ export const ERROR_CODES = {
   ],
   RECORDING_MISMATCH: [
     'The recording log of a member has its terms in another recording of the archive.',
-    'Use the archive directory that belongs to the cluster directory, or empty both: the member then copies the log.',
+    'Use the archive directory that belongs to the cluster directory, or run `aeron repair`: the member then copies the log.',
   ],
   REENTRANT: [
     'The archive client was polled from within its own callback.',
@@ -1047,7 +1047,7 @@ export const ERROR_CODES = {
   UNKNOWN_SUITE: ['There is no simulation of this name.', 'The message lists those that exist.'],
   UNKNOWN_TERM: [
     'The recording log has no entry for this leadership term.',
-    'Restart the member. If the error comes back, empty its cluster directory: it then copies the log from the others.',
+    'Restart the member. If the error comes back, run `aeron repair`: it then copies the log from the others.',
   ],
   UNKNOWN_TIMER: [
     'The service does not define a timer of this name. If an older version did, its timer has expired and was dropped.',

@@ -29,14 +29,16 @@ export function isLoadingService(): boolean {
 /**
  * Loads the module into this thread.
  * @param module with `needsSnapshots`, the service must be able to write and load a snapshot
+ * @param construct runs the constructor or factory
  * @throws AeronError CONFIGURATION when it has no service
  */
 export async function loadService(
   module: ServiceModule & { readonly needsSnapshots?: boolean },
+  construct: (make: () => unknown) => unknown = (run) => run(),
 ): Promise<GivenServiceOptions> {
   const { serviceModule, serviceArguments = [], needsSnapshots, ...options } = module;
   const exports = await importModule(String(serviceModule));
-  const clusteredService = await make(exports.default, serviceArguments);
+  const clusteredService = await construct(() => make(exports.default, serviceArguments));
   if (typeof (clusteredService as Partial<ClusteredService> | undefined)?.onSessionMessage !== 'function') {
     throw new AeronError(
       'CONFIGURATION',

@@ -11,7 +11,8 @@ const service = new URL('./positions.js', import.meta.url);
 if (flags.java) {
   await serveOnJava(id, service);
 } else {
-  const member = await serveMember({ member: id, members, dir, service, credentials: keyOf('member') });
+  const credentials = keyOf('member');
+  const member = await serveMember({ member: id, members, dir, service, credentials, compareResults: 'enforce' });
   console.log(`member ${id} has started: process ${process.pid}`);
   await member.closed;
 }

@@ -11,4 +11,5 @@ export { describeRecording, MemberArchive } from './member-archive.ts';
 export { ADMIN_OPTIONS, type AdminContext, createAdminContext } from './options.ts';
 export { type BackupOffer, mayShareTimeline, positionOf, queryBackup, storeOffer } from './query-backup.ts';
 export { Questions } from './questions.ts';
+export { askLeader, doubtAbout, isFileDamage } from './repair-check.ts';
 export { type ChangeRequest, requestChange } from './request-change.ts';

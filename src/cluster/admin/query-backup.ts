@@ -9,14 +9,17 @@ import {
 } from '../codecs/mod.ts';
 import {
   addSkippedCalls,
+  areTermMarks,
   type IdentityRecord,
   identityIn,
   type LogIdentity,
+  MAX_KEPT_MARKS,
   type MemberDirectory,
   parseIdentity,
   parseUndoPoints,
   readIdentity,
   type Snapshot,
+  type TermMark,
   type UndoPoint,
   writeIdentity,
 } from '../files/mod.ts';
@@ -53,6 +56,8 @@ export interface BackupOffer {
   readonly service?: string | undefined;
   /** Whether the member is known to run a `ClusteredService` instead, as one of `serveMember` is since 0.6.0. */
   readonly isPlain?: boolean;
+  /** Those of the latest terms; undefined from Java or an earlier version. */
+  readonly marks?: readonly TermMark[] | undefined;
 }
 
 interface BackupQueryOptions extends MemberLink {
@@ -134,11 +139,12 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const trailer = readTrailer(message, 0, message.u8.length) ?? '';
   const record = parseIdentity(trailer);
   const fields: Record<string, unknown> = record ? JSON.parse(trailer) : {};
-  const { backlogMs, isPlain, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
+  const { backlogMs, isPlain, marks, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
   return {
     backlogMs: typeof backlogMs === 'number' ? backlogMs : undefined,
     service: typeof service === 'string' ? service : undefined,
     isPlain: isPlain === true && service === undefined,
+    marks: areTermMarks(marks, MAX_KEPT_MARKS) ? marks : undefined,
     leadershipTermId: response.lastLeadershipTermId(),
     timeMs: typeof timeMs === 'number' ? timeMs : undefined,
     undoPoints: parseUndoPoints(`${undoPoints}`),

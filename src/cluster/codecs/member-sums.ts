@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** Running checksums of a service, which consensus modules pass on to the services of other members */
 export class MemberSumsEncoder {
-  static readonly BLOCK_LENGTH = 24;
+  static readonly BLOCK_LENGTH = 28;
   static readonly TEMPLATE_ID = 30023;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -15,13 +15,13 @@ export class MemberSumsEncoder {
   wrap(buffer: SbeBuffer, offset: number): MemberSumsEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 24;
+    this.limit = offset + 28;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): MemberSumsEncoder {
-    header.wrap(buffer, offset).blockLength(24).templateId(30023).schemaId(111).version(17);
+    header.wrap(buffer, offset).blockLength(28).templateId(30023).schemaId(111).version(17);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -54,6 +54,12 @@ export class MemberSumsEncoder {
     return this;
   }
 
+  /** Hash of the scripts of the service */
+  program(value: number): MemberSumsEncoder {
+    this.buffer.view.setInt32(this.offset + 24, value, true);
+    return this;
+  }
+
   readonly #sums = new MemberSumsSumsEncoder();
 
   /** In log order */
@@ -79,7 +85,7 @@ export class MemberSumsSumsEncoder {
     this.buffer = message.buffer;
     this.count = count;
     this.index = -1;
-    message.buffer.view.setUint16(start, 20, true);
+    message.buffer.view.setUint16(start, 24, true);
     message.buffer.view.setUint16(start + 2, count, true);
     message.limit = start + 4;
     return this;
@@ -90,7 +96,7 @@ export class MemberSumsSumsEncoder {
     checkCount('entry of sums', this.index + 1, this.count - 1);
     this.index++;
     this.offset = this.message.limit;
-    this.message.limit = this.offset + 20;
+    this.message.limit = this.offset + 24;
     return this;
   }
 
@@ -117,11 +123,17 @@ export class MemberSumsSumsEncoder {
     this.buffer.view.setInt32(this.offset + 16, value, true);
     return this;
   }
+
+  /** Number of entries that the sender has answered as the leader */
+  answers(value: number): MemberSumsSumsEncoder {
+    this.buffer.view.setInt32(this.offset + 20, value, true);
+    return this;
+  }
 }
 
 /** Running checksums of a service, which consensus modules pass on to the services of other members */
 export class MemberSumsDecoder {
-  static readonly BLOCK_LENGTH = 24;
+  static readonly BLOCK_LENGTH = 28;
   static readonly TEMPLATE_ID = 30023;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -170,6 +182,11 @@ export class MemberSumsDecoder {
   /** Number of voters, from the consensus module of the receiver */
   memberCount(): number {
     return this.buffer.view.getInt32(this.offset + 20, true);
+  }
+
+  /** Hash of the scripts of the service */
+  program(): number {
+    return this.buffer.view.getInt32(this.offset + 24, true);
   }
 
   readonly #sums = new MemberSumsSumsDecoder();
@@ -244,5 +261,10 @@ export class MemberSumsSumsDecoder {
   /** Number of entries whose results are unknown */
   gaps(): number {
     return this.buffer.view.getInt32(this.offset + 16, true);
+  }
+
+  /** Number of entries that the sender has answered as the leader */
+  answers(): number {
+    return this.buffer.view.getInt32(this.offset + 20, true);
   }
 }

@@ -35,6 +35,10 @@ const FILES = {
   'member-id': 'clusterDir',
   /** The `TermMark`s of the latest terms. Not synced. */
   'term-marks': 'clusterDir',
+  /** Exists while the service must not answer. See `ResultDispute`. */
+  'disputed-results': 'clusterDir',
+  /** Exists if this member may found a cluster, although its deployment lets others only join one. */
+  founder: 'clusterDir',
   /** A `RepairNote`. */
   'needs-repair': 'clusterDir',
   /** Exists if the service has needed the SBE rules of its cluster while they were unknown. */

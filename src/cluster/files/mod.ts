@@ -60,7 +60,17 @@ export {
 export type { RecordingExtent, RecordingLookUp, RecoveryLog, RecoveryPlan, Snapshot } from './recovery-plan.ts';
 export { type RepairNote, readRepairNote, writeRepairNote } from './repair-note.ts';
 export { REPLACEMENT_ADVICE } from './replacement-advice.ts';
+export { sealed, unsealed } from './sealed-json.ts';
 export { addSkippedCalls } from './skipped-calls.ts';
+export {
+  areTermMarks,
+  findFork,
+  formatTermMarks,
+  MAX_KEPT_MARKS,
+  MAX_SENT_MARKS,
+  readTermMarks,
+  type TermMark,
+} from './term-mark.ts';
 export {
   addUndoPoint,
   formatUndoPoints,

@@ -16,6 +16,8 @@ import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 const DAMAGE_ADVICE = `If this is the only member, delete the file. ${REPLACEMENT_ADVICE}`;
 
 const FILE_LENGTH = 1 << 20;
+/** Between the term and its copy, which a Java member leaves behind. */
+const MAX_TERM_DIFFERENCE: number = 100_000;
 const ALIGNMENT = 8;
 const MESSAGE_HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 
@@ -29,6 +31,8 @@ const LOG_POSITION_OFFSET = 16;
 const COPY_OFFSET = 4096;
 /** The offset of the highest known commit position, in a page of its own. Upstream's members leave it unchanged. */
 const COMMIT_POSITION_OFFSET = 8192;
+/** That position plus 1, or 0 in an older file. The lower one is used, so that a flipped bit invents no entries. */
+const COMMIT_COPY_OFFSET: number = COMMIT_POSITION_OFFSET + 8;
 
 /**
  * The state that a member must keep outside of the log and its snapshots: the last term in which it voted.
@@ -72,11 +76,27 @@ export class NodeStateFile {
     this.buffer = AtomicBuffer.over(this.mapping);
     try {
       this.candidateTermOffset = findCandidateTerm(path, this.buffer);
+      checkTerms(path, this.buffer, this.candidateTermOffset);
     } catch (error) {
       this.close();
       throw error;
     }
     this.sync();
+  }
+
+  /** Returns undefined without a file, as for a standby or a backup, and 0 for one that is damaged or read-only. */
+  static commitPositionIn(platform: Platform, clusterDir: string): number | undefined {
+    if (!platform.files.exists(`${clusterDir}/${NodeStateFile.FILENAME}`)) {
+      return undefined;
+    }
+    try {
+      const state = new NodeStateFile(platform, clusterDir, false, 0);
+      const position = state.commitPosition();
+      state.close();
+      return position;
+    } catch {
+      return 0;
+    }
   }
 
   /** The last term in which the member voted or was a candidate; -1 for none. */
@@ -116,12 +136,16 @@ export class NodeStateFile {
 
   /** The highest position that the member knew to be committed; 0 for none. */
   commitPosition(): number {
-    return this.buffer.getInt64(COMMIT_POSITION_OFFSET);
+    const [position, copy] = [COMMIT_POSITION_OFFSET, COMMIT_COPY_OFFSET].map((at) =>
+      Number(this.buffer.getBigInt64(at)),
+    );
+    return Math.max(0, copy === 0 ? position! : Math.min(position!, copy! - 1));
   }
 
   /** Does not wait for the device: the position survives the process, but a power cut may leave an earlier one. */
   setCommitPosition(position: number): void {
     this.buffer.putInt64Release(COMMIT_POSITION_OFFSET, position);
+    this.buffer.putInt64(COMMIT_COPY_OFFSET, position + 1);
   }
 
   close(): void {
@@ -201,6 +225,14 @@ function findCandidateTerm(path: string, buffer: AtomicBuffer): number {
     offset += BitUtil.align(frameLength, ALIGNMENT);
   }
   throw invalid(path, 'failed to find NodeStateFooter entry');
+}
+
+/** A term that is far too high would spread to the others, or keep this member out for good. */
+function checkTerms(path: string, buffer: AtomicBuffer, offset: number): void {
+  const [term, copy] = [offset + CANDIDATE_TERM_ID_OFFSET, COPY_OFFSET].map((at) => Number(buffer.getBigInt64(at)));
+  if (!Number.isSafeInteger(term) || (copy !== 0 && Math.abs(term! - copy!) > MAX_TERM_DIFFERENCE)) {
+    throw invalid(path, `it has term ${term}, and its copy has ${copy! - 1}`);
+  }
 }
 
 /** Checks the length before the file is mapped: an empty file cannot be mapped. */

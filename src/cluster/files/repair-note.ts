@@ -1,14 +1,15 @@
 import type { MemberDirectory } from './member-directory.ts';
 
 /**
- * What a running member has found wrong with its data, for its next start:
+ * What is wrong with the data of a member, for its next start:
  *
  *     damaged    a part cannot be read                   it copies the leader's data if there is a leader
  *     misread    it has applied one damaged entry        it waits for a leader, and copies its data
  *     diverged   a majority has other entries            it refuses to start
+ *     emptied    its data was set aside                  it waits for the others, and never founds a cluster
  */
 export type RepairNote = (typeof NOTES)[number];
-const NOTES = ['damaged', 'misread', 'diverged'] as const;
+const NOTES = ['damaged', 'misread', 'diverged', 'emptied'] as const;
 
 /** Never replaces a note by a milder one. @throws PlatformError */
 export function writeRepairNote(directory: MemberDirectory, note: RepairNote): void {

@@ -3,7 +3,7 @@ import { type MemberSumsDecoder, MemberSumsEncoder, MessageHeaderEncoder } from 
 
 /** A report with more is cut. Its message then fits into the shortest term. */
 export const MAX_REPORTED_SUMS: number = 128;
-const SUMS_LENGTH: number = 20;
+const SUMS_LENGTH: number = 24;
 const GROUP_HEADER_LENGTH: number = 4;
 
 /** The sums, modulo 2^32, over the entries that a service has applied between its start and a position. */
@@ -15,6 +15,8 @@ export interface Sums {
   readonly results: number;
   /** The number of entries whose results cannot be compared. */
   readonly gaps: number;
+  /** The number of entries whose replies the service has sent, as the leader. */
+  readonly answers: number;
 }
 
 /** What a service tells those of the other members. Java members and earlier versions neither send nor read it. */
@@ -22,6 +24,8 @@ export interface SumsReport {
   readonly memberId: number;
   /** The number of voters. The consensus module that receives the report fills it in. */
   readonly memberCount: number;
+  /** A hash of the scripts of the service. */
+  readonly program: number;
   /** A range of the log for which the sender wants more sums; both are 0 for none. */
   readonly askFrom: number;
   readonly askTo: number;
@@ -39,9 +43,10 @@ export function encodeSumsReport(report: SumsReport): AtomicBuffer {
     .askTo(report.askTo)
     .memberId(report.memberId)
     .memberCount(report.memberCount)
+    .program(report.program)
     .sumsCount(report.sums.length);
-  for (const { position, log, results, gaps } of report.sums) {
-    group.next().logPosition(position).log(log).results(results).gaps(gaps);
+  for (const { position, log, results, gaps, answers } of report.sums) {
+    group.next().logPosition(position).log(log).results(results).gaps(gaps).answers(answers);
   }
   return buffer;
 }
@@ -50,13 +55,15 @@ export function decodeSumsReport(message: MemberSumsDecoder): SumsReport {
   const sums: Sums[] = [];
   for (const group = message.sums(); group.hasNext() && sums.length < MAX_REPORTED_SUMS; ) {
     const each = group.next();
-    sums.push({ position: each.logPosition(), log: each.log(), results: each.results(), gaps: each.gaps() });
+    const [position, log, results] = [each.logPosition(), each.log(), each.results()];
+    sums.push({ position, log, results, gaps: each.gaps(), answers: each.answers() });
   }
   return {
     askFrom: message.askFrom(),
     askTo: message.askTo(),
     memberId: message.memberId(),
     memberCount: message.memberCount(),
+    program: message.program(),
     sums: sums.sort((a, b) => a.position - b.position),
   };
 }

@@ -16,7 +16,6 @@ import { unguarded } from '../../platform/guard/mod.ts';
 import { FrameDescriptor } from '../../protocol/internal.ts';
 import { ClusterEvent, ClusterRole, SESSION_HEADER_LENGTH, SNAPSHOT_FOLLOWS } from '../protocol/mod.ts';
 import type { ClusteredService } from './api/clustered-service.ts';
-import { EntrySums } from './comparison/entry-sums.ts';
 import { MemberComparison } from './comparison/member-comparison.ts';
 import { CommitPosition } from './consensus-module/commit-position.ts';
 import { ConsensusModuleProxy } from './consensus-module/consensus-module-proxy.ts';
@@ -30,6 +29,7 @@ import { ServiceAcks } from './service-acks.ts';
 import { tryStartService } from './service-start.ts';
 import { LaterSnapshot } from './snapshots/later-snapshot.ts';
 import { ServiceSnapshots } from './snapshots/service-snapshots.ts';
+import { EntrySums } from './state/entry-sums.ts';
 import { PendingReads } from './state/pending-reads.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
 import type { HandlerTimes } from './times/handler-times.ts';
@@ -261,7 +261,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       return 0;
     }
     resources.dutyCycleTracker.update(this.nanoTime());
-    cluster.sums?.start(cluster.logPosition);
+    this.comparison?.start();
     this.isServiceActive = true;
     return 1;
   }
@@ -494,11 +494,11 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
   /** Takes a snapshot, or lets a copy of the service do so, and reports the result to the consensus module. */
   private takeSnapshot(logPosition: number, leadershipTermId: number, mayContinue: boolean): void {
     const { snapshotDuration } = this.resources;
-    this.cluster.sums?.onSnapshot();
-    if (mayContinue && this.laterSnapshot !== undefined) {
+    if ((mayContinue && this.laterSnapshot !== undefined) || this.cluster.isSilenced) {
       this.acks.send(logPosition, NULL_VALUE);
       return;
     }
+    this.cluster.sums?.onSnapshot();
     let recordingId = NULL_VALUE;
     let failure: unknown;
     this.handlerTimes?.run('onTakeSnapshot');

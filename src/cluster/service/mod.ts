@@ -60,4 +60,5 @@ export { ServiceContainerEngine } from './service-container-engine.ts';
 export { loadContainerState, type ReplayStart, type ReplaySurroundings, ServiceReplay } from './service-replay.ts';
 export { readSnapshot, writeSnapshot } from './snapshots/snapshot-messages.ts';
 export type { CopiedState, WriteState } from './state/copied-state.ts';
+export type { ResultComparison } from './state/entry-sums.ts';
 export type { Reader } from './state/pending-reads.ts';

@@ -11,7 +11,9 @@ import { logTargetOf, newLog, warnTo } from '../log.ts';
 import { type MemberAddress, parseMembers } from '../member-addresses.ts';
 import { monitorMember } from '../member-monitor.ts';
 import type { MonitorServer } from '../monitor-server.ts';
+import { AutoRepair } from './auto-repair.ts';
 import { recordEarlierRules } from './earlier-rules.ts';
+import { lacksFoundingPermit } from './founding-permit.ts';
 import { FullDisk } from './full-disk.ts';
 import type { MemberOptions } from './member-options.ts';
 import { holdPorts } from './member-ports.ts';
@@ -97,7 +99,9 @@ export class MemberSite {
     const { member, node } = this.#options;
     const leaveDirectory = await fullDisk.retry(() => enterDirectory(files.root, address, member, platform));
     let monitor: MonitorServer | undefined;
+    const repair = new AutoRepair(files, this.#options, platform);
     const leave = (): void => {
+      repair.close();
       monitor?.close();
       leaveDirectory();
     };
@@ -109,13 +113,16 @@ export class MemberSite {
       await fullDisk.retry(() => chooseClusterMembers(files, addresses, member));
       await fullDisk.retry(() => checkMemberCount(files, addresses.length, platform));
       await fullDisk.retry(() => recordEarlierRules(files, platform));
-      const { launch, beforeRelaunch, beforeStop = () => undefined, onClosed } = await prepare();
+      const lifecycle = await prepare();
+      const { beforeRelaunch, beforeStop = () => undefined, onClosed } = lifecycle;
+      const launch = (): Promise<MemberNode> =>
+        lifecycle.launch().catch(async (error) => ((await repair.tryAfter(error)) ? launch() : Promise.reject(error)));
       monitor = await monitorMember(this.#options.monitor, [files.clusterDir, files.archiveDir], platform, credentials);
       const relaunch = async (signal: AbortSignal): Promise<MemberNode | undefined> => {
         await beforeRelaunch?.(signal);
         return signal.aborted ? undefined : fullDisk.retry(launch, signal);
       };
-      return endedBySignals(await fullDisk.retry(launch), fullDisk, relaunch, beforeStop, () => {
+      return endedBySignals(await fullDisk.retry(launch), fullDisk, repair, relaunch, beforeStop, () => {
         leave();
         onClosed?.();
       });
@@ -136,7 +143,9 @@ export class MemberSite {
     }
     checkMemory(aeronDirectoryName, platform);
     const clusterMembers = chooseClusterMembers(files, this.addresses, member);
-    const options = productionOptions(this.#options, { address, files, aeronDirectoryName, clusterMembers }, hosted);
+    const join = this.#options.join ?? lacksFoundingPermit(files, member, platform);
+    const given = { ...this.#options, ...(join !== undefined && { join }) };
+    const options = productionOptions(given, { address, files, aeronDirectoryName, clusterMembers }, hosted);
     const unknown = findUnknownNames('option node', node, ['driver', 'archive', 'consensusModule']);
     for (const warning of [...unknown, ...(await findIgnoredVariables(options, timeouts))]) {
       platform.environment.warn(warning);

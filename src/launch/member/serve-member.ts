@@ -24,6 +24,12 @@ export interface ServeMemberOptions extends MemberOptions {
    * replays its log to other results. The value names that code, so it accepts no later change.
    */
   readonly acceptChangedReplay?: string;
+  /**
+   * What happens when the replies, timers or errors of the service differ between members, or its constructor is not deterministic.
+   * 'enforce': a member that differs stops answering, and such a constructor fails. 'warn' (the default): they get a warning. 'off'
+   * is for a service that replies by role or by wall clock. See docs/aeron/changing-the-code.md.
+   */
+  readonly compareResults?: 'enforce' | 'warn' | 'off';
 }
 
 /**
@@ -50,6 +56,7 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
     service: true,
     snapshotOnStop: true,
     acceptChangedReplay: true,
+    compareResults: true,
   });
   if (isLoadingService()) {
     throw new AeronError(
@@ -57,7 +64,13 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
       'it calls serveMember, so the member would start itself again; move the service into a module of its own',
     );
   }
-  const { service, snapshotOnStop = true, acceptChangedReplay: accepted } = options;
+  const { service, snapshotOnStop = true, acceptChangedReplay: accepted, compareResults = 'warn' } = options;
+  if (!['enforce', 'warn', 'off'].includes(compareResults)) {
+    throw new AeronError(
+      'CONFIGURATION',
+      `option compareResults = ${compareResults} must be 'enforce', 'warn' or 'off'`,
+    );
+  }
   if (typeof service !== 'string' && !(service instanceof URL)) {
     throw new AeronError(
       'CONFIGURATION',
@@ -70,7 +83,7 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
   const { clusterId, appVersion } = options.node?.consensusModule ?? {};
   const deferStopSnapshot = (options.snapshotOnStop ?? options.node?.consensusModule?.snapshotOnStop) === undefined;
   const hosted = {
-    service: { serviceModule, needsSnapshots: true, clusterId, appVersion, replayCheck: { accepted } },
+    service: { serviceModule, needsSnapshots: true, clusterId, appVersion, replayCheck: { accepted, compareResults } },
     consensusModule: {
       snapshotOnStop,
       deferStopSnapshot,

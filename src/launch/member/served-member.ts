@@ -1,6 +1,7 @@
 import { AeronError } from '../../agrona/internal.ts';
 import type { ClusterNode } from '../cluster-node.ts';
 import { ShutdownSignalBarrier } from '../shutdown-signal-barrier.ts';
+import type { AutoRepair } from './auto-repair.ts';
 import type { FullDisk } from './full-disk.ts';
 
 /** A running member of the cluster, with its service. */
@@ -21,11 +22,12 @@ export interface MemberNode {
 
 /**
  * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
- * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, whose disk was full, or whose hold has ended
+ * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, whose disk was full, whose files were damaged, or whose hold has ended
  */
 export function endedBySignals(
   first: MemberNode,
   fullDisk: FullDisk,
+  repair: AutoRepair,
   relaunch: (signal: AbortSignal) => Promise<MemberNode | undefined>,
   beforeStop: (node: ClusterNode) => Promise<void> | undefined,
   leaveDirectory: () => void,
@@ -39,7 +41,7 @@ export function endedBySignals(
     } catch (error) {
       if (fullDisk.hasCaused(error)) {
         await fullDisk.awaitSpace(error, barrier.abortSignal);
-      } else if (!hasFallenBehind(error)) {
+      } else if (!hasFallenBehind(error) && !(await repair.tryAfter(error, node))) {
         throw error;
       }
     }

@@ -12,12 +12,12 @@ const MAX_READ_LENGTH = 16 * 1024 * 1024;
 /**
  * Loads a service, and identifies its code: the contents of the modules and JSON files that this has loaded, with those of packages,
  * and of the files that they name with `new URL('./file', import.meta.url)`. Paths and times do not count, so a rebuild or another
- * machine gives the same result.
+ * machine gives the same result. `program` is a hash of the modules alone.
  */
 export async function identifyCode<Service>(
   module: string,
   load: () => Promise<Service>,
-): Promise<{ readonly service: Service; readonly code: string }> {
+): Promise<{ readonly service: Service; readonly code: string; readonly program: number }> {
   const { cache } = createRequire(import.meta.url);
   const cached = new Set(Object.keys(cache));
   const urls = new Set([module]);
@@ -27,17 +27,24 @@ export async function identifyCode<Service>(
     urls.add(pathToFileURL(path).href);
   }
   const hashes = new Set<string>();
+  const scripts = new Set([...urls].filter((url) => !url.endsWith('.json')));
+  const scriptHashes = new Set<string>();
   for (const url of urls) {
     const content = url.startsWith('file:') ? contentOf(url) : url.startsWith('data:') ? url : undefined;
     if (content === undefined) {
       continue;
     }
-    hashes.add(hashOf(content));
+    const hash = hashOf(content);
+    hashes.add(hash);
+    if (scripts.has(url)) {
+      scriptHashes.add(hash);
+    }
     for (const [, reference] of url.startsWith('file:') ? content.matchAll(DATA_REFERENCE) : []) {
       urls.add(new URL(reference!, url).href);
     }
   }
-  return { service, code: hashOf([...hashes].sort().join()).slice(0, 12) };
+  const program = Number.parseInt(hashOf([...scriptHashes].sort().join()).slice(0, 8), 16) | 0;
+  return { service, code: hashOf([...hashes].sort().join()).slice(0, 12), program };
 }
 
 /** Only the inspector lists ES modules on every version of Node.js. Returns a function that ends the watch. */

@@ -45,17 +45,9 @@ const KINDS: readonly Kind[] = [
       `${other === undefined ? who : `member ${other}`} has a log with entries that the leader does not have`,
     advice:
       'Keep its data: it may be the only copy of calls that were answered. If most members were started with wrong directories, ' +
-      'stop all, and start them with the right ones. Otherwise, if the others serve and it stays out: stop it, move its data ' +
-      'directory aside, and start it. See "A member cannot follow" in docs/operate/troubleshooting.md.',
-    lasts: (message, { members }) => {
-      const named = members.find(({ id }) => id === Number(message.match[1] ?? message.member.id));
-      if (named === message.member) {
-        return keepsOut(message);
-      }
-      // A leader reports another member only once.
-      const isSameRun = named?.view !== undefined && named.observedMs - named.view.startMs > message.ageMs;
-      return !named?.isSettled && (isSameRun || message.ageMs < RECENT_MS);
-    },
+      'stop all, and start them with the right ones. Otherwise, if the others serve and it stays out: stop it, and run ' +
+      '`aeron repair`. See "A member cannot follow" in docs/operate/troubleshooting.md.',
+    lasts: keepsNamedOut,
   },
   {
     cause: 'different logs',
@@ -68,13 +60,22 @@ const KINDS: readonly Kind[] = [
     lasts: keepsOut,
   },
   {
+    cause: 'foreign data',
+    pattern: /has the data of .*, but member (\d+) has that of .*: they ignore each other/,
+    explain: ([, other], who) => `${who} and member ${other} have the data of different clusters or timelines`,
+    advice:
+      'Stop the one that stays out while the others serve, and start it with the right directory. If it was left out of a restore, ' +
+      'run `aeron repair`.',
+    lasts: (message, facts) => keepsOut(message) || keepsNamedOut(message, facts),
+  },
+  {
     cause: 'different results',
     isOfService: true,
     pattern: /differs from (members? [\d, ]+) in its replies, .*, (first [^;]+)/,
     explain: ([, others, where], who) => `the service of ${who} has had other results than on ${others}, ${where}`,
     advice:
-      'A failover can change what clients have seen. Give all members the same code, settings and files, and restart those that ' +
-      'had others. See "When members differ" in docs/aeron/changing-the-code.md.',
+      "Give all members the same code, settings and files, and restart those that had others. Without compareResults 'enforce', a " +
+      'failover can change what clients have seen. See "When members differ" in docs/aeron/changing-the-code.md.',
     lasts: isRepeated,
   },
   {
@@ -101,7 +102,7 @@ const KINDS: readonly Kind[] = [
     cause: 'broken disk',
     pattern: /clusterDir=\S+ cannot be used|the archive cannot record the log|\bEIO\b|Input\/output error/,
     explain: (_, who) => `${who} cannot write to its disk`,
-    advice: 'Repair the disk and restart the member; if its files are lost, with empty directories.',
+    advice: 'Repair the disk and restart the member; if its files are damaged, run `aeron repair` first.',
   },
   {
     cause: 'purged log',
@@ -109,7 +110,7 @@ const KINDS: readonly Kind[] = [
     explain: ([, wanted, first]) =>
       `a member cannot catch up: it needs the log from position ${wanted}, which was purged up to ${first}`,
     advice:
-      'Take a snapshot. Then move the archive and cluster directories of the lagging member aside, and restart it: it then copies the ' +
+      'Take a snapshot. Then stop the lagging member, run `aeron repair`, and start it: it then copies the ' +
       'latest snapshot. Members do that by themselves if the log is purged by the option purgeLog, or by `aeron cluster-tool`.',
     lasts: (message, { members, size }) =>
       isRepeated(message) && members.filter(({ isSettled }) => isSettled).length < size,
@@ -183,6 +184,17 @@ const KINDS: readonly Kind[] = [
     lasts: isRepeated,
   },
 ];
+
+/** For a message whose first group, if any, names another member. */
+function keepsNamedOut(message: Message, { members }: Facts): boolean {
+  const named = members.find(({ id }) => id === Number(message.match[1] ?? message.member.id));
+  if (named === message.member) {
+    return keepsOut(message);
+  }
+  // A leader reports another member only once.
+  const isSameRun = named?.view !== undefined && named.observedMs - named.view.startMs > message.ageMs;
+  return !named?.isSettled && (isSameRun || message.ageMs < RECENT_MS);
+}
 
 /** Creates one finding for each member that reports this cause, with the latest messages. */
 export function findReports(facts: Facts, cause: string): Finding[] {

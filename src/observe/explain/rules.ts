@@ -32,6 +32,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'version mismatch', severity: 'error' },
   { cause: 'other history', severity: 'error' },
   { cause: 'different logs', severity: 'error' },
+  { cause: 'foreign data', severity: 'error' },
   { cause: 'different results', severity: 'warning' },
   { cause: 'full disk', severity: 'error', topic: 'archive' },
   { cause: 'filling disk', severity: 'warning', topic: 'archive', onMachine: findLowDisks },

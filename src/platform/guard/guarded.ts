@@ -10,9 +10,13 @@ interface ReplicatedCallback {
   readonly isOfKit: boolean;
   /** The calls that are allowed to code in node_modules, which may then create promises too. */
   readonly allowedToLibraries?: RegExp;
+  /** If set, it gets the errors of refused calls, which then run. Promises are allowed. */
+  readonly onRefusal?: (error: AeronError) => void;
   /** The promises created by the callback, each with the error that says where; undefined if there are none. */
   promises: Array<{ readonly promise: Promise<unknown>; readonly error: AeronError }> | undefined;
 }
+
+const LOADING_CALLS: RegExp = /^(new )?(Date|Intl|Math|Promise|performance|process\.(env|cwd))\b/;
 
 interface GuardState {
   /** The callback that is running; undefined outside of guarded callbacks. */
@@ -54,8 +58,16 @@ export function guarded<Given extends unknown[], Result>(
 
 /** Guards the top-level code of a module. Libraries such as lodash read the clock or the environment there, to no effect. */
 export function guardedLoad<Result>(name: string, load: () => Result): Result {
-  const allowedToLibraries = /^(new )?(Date|Intl|Math|Promise|performance|process\.(env|cwd))\b/;
-  return guardedAs({ name, isOfKit: true, promises: undefined, allowedToLibraries }, load)();
+  return guardedAs({ name, isOfKit: true, promises: undefined, allowedToLibraries: LOADING_CALLS }, load)();
+}
+
+/** Runs the constructor or factory of a service, and reports the calls that a callback must not make. It refuses none. */
+export function watchedConstruction<Result>(construct: () => Result, onRefusal: (error: AeronError) => void): Result {
+  const name = 'the construction of the service';
+  return guardedAs(
+    { name, isOfKit: false, promises: undefined, allowedToLibraries: LOADING_CALLS, onRefusal },
+    construct,
+  )();
 }
 
 function guardedAs<Given extends unknown[], Result>(
@@ -148,8 +160,13 @@ export function unguarded<Given extends unknown[], Result>(
 export function refuse(call: string, instead: Advice, above: unknown, isRefusedToNode = false): void {
   const callers = unguarded(callersOf, above); // Formatting a stack trace may read source maps, so it runs without the guard.
   if ((isRefusedToNode || !isOfNode(callers[0])) && !isAllowedToLibrary(call, callers)) {
-    guard.refusal = notDeterministic(`${call} was called`, instead, callers, above);
-    throw guard.refusal;
+    const error = notDeterministic(`${call} was called`, instead, callers, above);
+    const { onRefusal } = guard.running!;
+    if (onRefusal === undefined) {
+      guard.refusal = error;
+      throw error;
+    }
+    onRefusal(error);
   }
 }
 
@@ -161,7 +178,7 @@ export function lastRefusal(): AeronError | undefined {
 /** Records a promise. An error thrown while a promise is created would end the process. */
 export function notePromise(promise: Promise<unknown>): void {
   const { running } = guard;
-  if (running !== undefined) {
+  if (running !== undefined && running.onRefusal === undefined) {
     const callers = unguarded(callersOf, notePromise);
     if (!isAllowedToLibrary('Promise', callers)) {
       const error = notDeterministic('a promise was made', PROMISE_INSTEAD, callers, notePromise);

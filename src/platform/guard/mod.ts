@@ -26,6 +26,7 @@ export {
   unguarded,
   useClock,
   useTimeZone,
+  watchedConstruction,
 } from './guarded.ts';
 export { installGuard } from './install-guard.ts';
 export { assignScope, enterScope, type ReleaseScope, scoped, scopeOf, whileLoading } from './release-scope.ts';

@@ -165,7 +165,7 @@ const TABLE: readonly (readonly [string, Damage, Outcome])[] = [
   ['a bit in the beginning of a term in the recording log', flip(RECORDING_LOG, TERM_BASE, 5), 'sound'],
   ['an old copy of the recording log', cut(RECORDING_LOG, 3 * ENTRY), 'sound'],
   ['a recording log that is missing', remove(RECORDING_LOG), 'sound'],
-  ['a file of votes that is zeros', zero(NODE_STATE, 0), /is damaged.*move the data of this one aside/],
+  ['a file of votes that is zeros', zero(NODE_STATE, 0), /is damaged.*run `aeron repair` for this one/],
 ];
 
 describe('a cluster member with damaged files', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { SECOND_NS } from '../../../src/agrona/internal.ts';
 import { TextService } from '../text-service.ts';
 import { NodeWorld } from './node-world.ts';
 
@@ -28,12 +29,16 @@ describe('a new cluster in the archive of another one', () => {
       if (!isRunning) {
         node.stop('service 0');
         node.stop('module');
+        node.pass(2 * SECOND_NS);
       }
       const clusterMembers = `0,${[9102, 9103, 9104, 9105, 9001].map((port) => `10.0.0.1:${port}`)}`;
       node.startModule({ ...SECOND_CLUSTER, clusterMembers }, 'second module');
       node.startService(new TextService(() => {}), 1, { ...SECOND_CLUSTER, serviceId: 0 });
       assert.equal(addOne(node, 9102), 'sum 1');
       if (!isRunning) {
+        node.stop('service 1');
+        node.stop('second module');
+        node.pass(2 * SECOND_NS);
         node.startModule();
         node.startService();
       }

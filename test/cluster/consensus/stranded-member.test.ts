@@ -26,11 +26,7 @@ describe('a member that cannot follow the leader', () => {
     assert.equal(await three.add(10), 11);
 
     three.start(a);
-    await three.reported(
-      new RegExp(
-        `^${a.id}: .*stop member ${a.id}, move its data directory aside .*archive and cluster.*, and start it`,
-      ),
-    );
+    await three.reported(new RegExp(`^${a.id}: .*stop member ${a.id}, and run .aeron repair.`));
     a.kill();
     for (const directory of [ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY]) {
       filesOf(a).rename(directory, `${directory}.old`);

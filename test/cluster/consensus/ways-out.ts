@@ -35,7 +35,7 @@ export const WAYS_OUT = {
     follow: ({ platforms }, id, path) => platforms[id]!.files.remove(path),
   },
   'an empty directory': {
-    pattern: /move the data of this one aside and start it/,
+    pattern: /run `aeron repair` for this one/,
     follow: (stored, id) => stored.wipe(id),
   },
   'a restore': {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { whoIsWrong } from '../../../src/cluster/protocol/mod.ts';
-import { EntrySums } from '../../../src/cluster/service/comparison/entry-sums.ts';
 import { SumsComparison } from '../../../src/cluster/service/comparison/sums-comparison.ts';
+import { EntrySums } from '../../../src/cluster/service/state/entry-sums.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 
 const STEP_NS = 20_000_000;
@@ -33,7 +33,7 @@ class TestMember {
     while (this.entry < end) {
       const entry = ++this.entry;
       const hash = Math.imul(entry, 0x9e37_79b1);
-      this.sums.addResults(isUnknown?.(entry) ? undefined : hash + (results?.(entry) ? 1 : 0));
+      this.sums.addResults(isUnknown?.(entry) ? undefined : hash + (results?.(entry) ? 1 : 0), false);
       if (entry % SNAPSHOT_EVERY === 0) {
         this.sums.onSnapshot();
       }

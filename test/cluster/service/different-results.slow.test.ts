@@ -51,9 +51,7 @@ describe('members of a plain service', () => {
     await play('1000');
     const where = `first at the entry that ends at log position ${positions.get('137')}`;
     assert.deepEqual(
-      warnings().map((text) =>
-        /differs from (.*) in its replies.*, (first .*); (.*?)\. A failover/.exec(text)?.slice(1),
-      ),
+      warnings().map((text) => /differs from (.*) in its replies.*, (first .*); (.*?)\. Give all/.exec(text)?.slice(1)),
       [
         ['member 1', where, 'a majority agrees with this member'],
         ['member 1', where, 'a majority agrees with this member'],

@@ -169,7 +169,7 @@ describe('the SBE rules of a cluster', () => {
     writeIdentity(directory, { ...readIdentityRecord(directory), sbe: { rules: '0.5', sinceMs: 0 } });
     await site.start();
     assert.deepEqual(site.balances, [111, 111, 1]);
-    assert.match(site.errors, /member 2 has SBE rules 0.5, and this one has 0.4.*minority.*empty directory/);
+    assert.match(site.errors, /member 2 has SBE rules 0.5, and this one has 0.4.*minority.*`aeron repair`/);
     await site.stop([site.cluster.members[2]!]);
     platform.files.removeTree(directory.clusterDir);
     platform.files.removeTree(directory.archiveDir);
@@ -211,6 +211,6 @@ describe('the SBE rules of a cluster', () => {
     const { directory } = site.files(0);
     writeIdentity(directory, { ...readIdentityRecord(directory), sbe: { rules: '0.4', sinceMs: 0 } });
     await site.depositRound();
-    assert.match(site.errors, /ANSWERS_CHANGED.*Start it with an empty directory/);
+    assert.match(site.errors, /ANSWERS_CHANGED.*Run `aeron repair`/);
   });
 });

@@ -4,7 +4,7 @@ import { RecordingLog } from '../../../src/cluster/files/mod.ts';
 import { DisputingMembers } from './disputing-members.ts';
 
 const DECIDE = /member \d gave results that no majority reproduces\. To keep them, restart the others with its code/;
-const REPAIR = /Restart each one that is not ready with the code.* of the leader.* empty directory/;
+const REPAIR = /Restart each one that is not ready with the code.* of the leader.* `aeron repair`/;
 const overrideIn = (advice: string) => /AERON_ACCEPT_CHANGED_REPLAY=(\S+)/.exec(advice)![1]!;
 
 describe('After a leader has answered differently from the majority', () => {

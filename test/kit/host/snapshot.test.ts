@@ -102,7 +102,7 @@ describe('a snapshot of a service', () => {
 
   it('is refused when it cannot be decoded', () => {
     const service = new ScriptedService(ledger);
-    const message = /damaged: it does not decode\. If other members are running, empty the directory of this one/;
+    const message = /damaged: it does not decode\. If other members are running, run `aeron repair` for this one/;
     assert.throws(() => service.restart(ledger, service.snapshot().subarray(1)), { code: 'INVALID_SNAPSHOT', message });
   });
 

@@ -219,7 +219,7 @@ describe('A replay', () => {
     assert(cluster.leader!.takeSnapshot());
     world.run(3 * SECOND_NS);
     members.restart(shopOf(4));
-    assert.match(await members.refusal(), /already serve with this code, start this one with an empty directory/);
+    assert.match(await members.refusal(), /already serve with this code, run `aeron repair` for this one/);
     late.kill();
     late.wipe();
     members.errors = [];

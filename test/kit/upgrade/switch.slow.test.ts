@@ -328,7 +328,7 @@ describe('A member that is away in a switch', () => {
     await cluster.untilVersion(2);
   });
 
-  for (const way of ["with 'previous' in the definition", 'empty the directory of this member']) {
+  for (const way of ["with 'previous' in the definition", 'run `aeron repair` for this member']) {
     it(`catches up as advised if it starts in the pause without the old version: ${way}`, async () => {
       const { cluster, client } = await started();
       const goOn = await paused(cluster, second);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { KIB, MIB } from '../../../src/agrona/internal.ts';
+import { MemberDirectory, readIdentityRecord, writeIdentity } from '../../../src/cluster/files/mod.ts';
 import { verifiedService } from '../../../src/cluster/service/mod.ts';
 import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import { LOG_PORT } from '../../../src/simulation/member-components.ts';
@@ -109,6 +110,23 @@ export const REMEDIES: readonly Remedy[] = [
     },
   ],
   [
+    'foreign data',
+    healthy(),
+    async ({ cluster, stage, members: [, foreign] }) => {
+      await stage.pass(1);
+      foreign.kill();
+      const directory = new MemberDirectory(foreign.host.process('operator').platform.files, '');
+      writeIdentity(directory, { ...readIdentityRecord(directory), timeline: 'f'.repeat(16) });
+      cluster.restart(foreign);
+      await cluster.shows(
+        new RegExp(`ember ${foreign.id} .*the data of different clusters or timelines`),
+        /aeron repair/,
+      );
+      foreign.wipe();
+      cluster.restart(foreign);
+    },
+  ],
+  [
     'different results',
     healthy({ newService: (id) => greeting(id === 1 ? 'hi' : 'hello') }),
     async ({ cluster, stage }) => {
@@ -139,7 +157,7 @@ export const REMEDIES: readonly Remedy[] = [
       }
       await stage.leader();
       cluster.restart(ahead);
-      await cluster.shows(new RegExp(`^Member ${ahead.id} has a log`), /move its data directory aside, and start it/);
+      await cluster.shows(new RegExp(`^Member ${ahead.id} has a log`), /stop it, and run `aeron repair`/);
       ahead.wipe();
       cluster.restart(ahead);
     },
@@ -205,7 +223,7 @@ export const REMEDIES: readonly Remedy[] = [
     'purged log',
     SITUATIONS['purged log'],
     async ({ cluster, members: [leader, follower] }) => {
-      await cluster.shows(/cannot catch up/, /Take a snapshot.*directories of the lagging member aside/);
+      await cluster.shows(/cannot catch up/, /Take a snapshot.*the lagging member, run `aeron repair`/);
       cluster.tool(leader, 'snapshot');
       follower.wipe();
       cluster.restart(follower);

@@ -147,7 +147,7 @@ describe('A restore from a store', () => {
     const odd = three.cluster.members[2]!;
     assert.match(
       three.errors.join(),
-      new RegExp(`2: this member .* at position ${position}\\), but .* directory aside`),
+      new RegExp(`2: this member .* at position ${position}\\), but .* run .aeron repair.`),
     );
     assert((odd.commitPosition ?? 0) <= position);
     odd.kill();

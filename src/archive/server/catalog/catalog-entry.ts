@@ -135,6 +135,17 @@ export class CatalogEntry {
     });
   }
 
+  /** A text with a damaged length would fail every client that lists the recording. @throws AeronError INVALID_CATALOG */
+  checkTexts(): void {
+    this.sourceIdentity();
+    this.read(() => {
+      if (this.descriptor.limit > this.offset + this.frameLength) {
+        throw new SbeError('SBE_RANGE', 'its texts extend beyond it');
+      }
+    });
+    this.rewind();
+  }
+
   /** Calls `decode`, which may fail on a damaged descriptor. @throws AeronError INVALID_CATALOG */
   read<T>(decode: () => T): T {
     try {

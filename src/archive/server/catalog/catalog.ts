@@ -540,6 +540,7 @@ export class Catalog {
       const offset = this.index.offsetAt(i);
       try {
         this.wrapAt(offset, this.entry);
+        this.entry.checkTexts();
         recoverRecording(this.entry.summary(), segments.get(recordingId) ?? [], options, (stopPosition) =>
           this.recordingStopped(recordingId, stopPosition, this.platform.clock.epochTimeMs()),
         );

@@ -1,5 +1,4 @@
-import { type IdentityRecord, parseIdentity } from '../../files/mod.ts';
-import { areTermMarks, MAX_KEPT_MARKS, type TermMark } from './term-mark.ts';
+import { areTermMarks, type IdentityRecord, MAX_KEPT_MARKS, parseIdentity, type TermMark } from '../../files/mod.ts';
 
 /**
  * What a member tells the others about its storage, as JSON in a trailer: with each message of an election, and once a

@@ -7,9 +7,8 @@ export function adviceForDiverged(memberId: number): string {
   return (
     'If most members were started with empty or wrong directories, stop all members before clients write more, and start them ' +
     "with the right ones. Otherwise the cause is a power loss without fsync, or a bug in aeron-ts before 0.5.0 or in Java's " +
-    `Aeron. If the others serve and member ${memberId} still does not follow: stop member ${memberId}, move its data directory aside ` +
-    '(without the kit, both those of archive and cluster), and start it again. ' +
-    'It then copies the log of the leader. Keep the old directories: they may have the only copy of calls that were answered'
+    `Aeron. If the others serve and member ${memberId} still does not follow: stop member ${memberId}, and run ` +
+    '`aeron repair`. Keep the data that it sets aside, which may have the only copy of calls that were answered'
   );
 }
 

@@ -77,7 +77,7 @@ export class VotingRight {
       // After a power cut without fsync, all logs may be short. The longest one wins once all members are there.
       return this.#areAllHeard(this.#logReportsNs) ? undefined : 'has lost committed entries at the end of its log';
     }
-    const holder = this.#base.roster.peers.find(({ id }) => this.#hasData(id));
+    const holder = this.#base.roster.peers.find(({ id }) => this.hasData(id));
     if (holder !== undefined) {
       return `has started without data, while member ${holder.id} has data`;
     }
@@ -157,7 +157,7 @@ export class VotingRight {
     return leader.leaderId !== NULL_VALUE && (isEnough || !voters.includes(memberId));
   }
 
-  #hasData(memberId: number): boolean {
+  hasData(memberId: number): boolean {
     const stamp = this.#stamps.get(memberId);
     if (stamp !== undefined && isForking(stamp)) {
       return false;

@@ -1,6 +1,14 @@
 import { type FileSystem, PlatformError } from '../../../platform/mod.ts';
-import { type MemberDirectory, type RecordingLog, readIdentity } from '../../files/mod.ts';
-import { areTermMarks, findFork, MAX_KEPT_MARKS, type TermMark } from '../core/term-mark.ts';
+import {
+  findFork,
+  formatTermMarks,
+  MAX_KEPT_MARKS,
+  type MemberDirectory,
+  type RecordingLog,
+  readIdentity,
+  readTermMarks,
+  type TermMark,
+} from '../../files/mod.ts';
 
 /** The marks of the latest terms in the committed log of this member, and their file. See `TermMark`. */
 export class TermMarks {
@@ -23,14 +31,9 @@ export class TermMarks {
   /** Called when the member begins to apply its log, which ends at `appendPosition`, from a position. */
   load(logPosition: number, appendPosition: number): void {
     this.#from = logPosition;
-    const text = this.#directory.read('term-marks');
-    try {
-      const { log, marks } = JSON.parse(text ?? '{}');
-      if (log === this.#logName && areTermMarks(marks, MAX_KEPT_MARKS)) {
-        this.list = marks.filter(([, position]) => position <= appendPosition);
-      }
-    } catch {
-      // The file is not synced, so a power cut may have torn it.
+    const stored = readTermMarks(this.#directory);
+    if (stored?.log === this.#logName) {
+      this.list = stored.marks.filter(([, position]) => position <= appendPosition);
     }
   }
 
@@ -70,7 +73,7 @@ export class TermMarks {
   /** A failover must not wait for a sync, nor fail for lack of space. */
   #write(): void {
     try {
-      const text = JSON.stringify({ log: this.#logName, marks: this.list });
+      const text = formatTermMarks({ log: this.#logName, marks: this.list });
       this.#files.writeWhole(this.#directory.path('term-marks'), new TextEncoder().encode(text));
     } catch (error) {
       if (!(error instanceof PlatformError)) {

@@ -5,7 +5,6 @@ import { type RecordingLog, readRepairNote, writeRepairNote } from '../../files/
 import { ClusterError } from '../../protocol/mod.ts';
 import { Fitness } from '../core/health-reports.ts';
 import { quorumThreshold } from '../core/quorum.ts';
-import type { Admission } from '../peers/admission.ts';
 import type { Failures } from './failures.ts';
 import type { MemberBase } from './member-base.ts';
 import type { MemberCore } from './member-core.ts';
@@ -19,7 +18,7 @@ const RETRY_NS: number = 600 * SECOND_NS;
 interface SelfRepairParts extends MemberBase {
   readonly aeron: Aeron;
   readonly archive: AeronArchive;
-  readonly admission: Admission;
+  readonly admission: { leaderOf(memberId: number): number | undefined };
   readonly core: MemberCore;
   readonly failures: Failures;
   readonly recordingLog: RecordingLog;

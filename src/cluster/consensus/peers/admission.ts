@@ -1,6 +1,14 @@
 import { AeronError, type ErrorHandler, NULL_VALUE, printable, SECOND_NS } from '../../../agrona/internal.ts';
 import { PlatformError } from '../../../platform/mod.ts';
-import { addSkippedCalls, type IdentityRecord, identityMismatch, type NodeStateFile } from '../../files/mod.ts';
+import {
+  addSkippedCalls,
+  findFork,
+  type IdentityRecord,
+  identityMismatch,
+  MAX_SENT_MARKS,
+  type NodeStateFile,
+  type TermMark,
+} from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import { compareLog } from '../core/cluster-member.ts';
@@ -16,7 +24,6 @@ import {
 } from '../core/messages.ts';
 import { quorumThreshold } from '../core/quorum.ts';
 import type { Standing } from '../core/read-quorum.ts';
-import { findFork, MAX_SENT_MARKS, type TermMark } from '../core/term-mark.ts';
 import { VotingRight } from '../core/voting-right.ts';
 import type { Roster } from '../member/roster.ts';
 import { type IdSource, MemberIdentity } from './member-identity.ts';
@@ -426,8 +433,8 @@ export class Admission {
     return identityMismatch(
       [`this member (${this.#base.context.clusterDir})`, this.identity.record],
       [`member ${memberId}`, other],
-      'they ignore each other. Stop the one with the wrong data, and start it with the right directory, or move its ' +
-        'directory aside so that it copies from the leader',
+      'they ignore each other. Stop the one with the wrong data, and start it with the right directory, or run ' +
+        '`aeron repair`, so that it copies from the leader',
     );
   }
 
@@ -438,7 +445,7 @@ export class Admission {
       const text =
         `member ${stamp.memberId} has SBE rules ${stamp.sbe.rules}, and this one has ${own}, because they were upgraded from ` +
         'different versions of aeron-ts. If the service uses `encode` or `dispatch`, their states can differ. Stop the members ' +
-        'whose rules are in the minority, and start them with an empty directory';
+        'whose rules are in the minority, and run `aeron repair` for each';
       this.#refuse(stamp.memberId, new ClusterEvent(text));
     }
   }

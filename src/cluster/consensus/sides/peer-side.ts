@@ -3,6 +3,7 @@ import { formatUndoPoints, keptUndoPoints, timestampMs } from '../../files/mod.t
 import { NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
+import type { TermMarks } from '../log/term-marks.ts';
 import { unitNs } from '../member/cluster-clock.ts';
 import type { Compatibility } from '../member/compatibility.ts';
 import type { MemberBase } from '../member/member-base.ts';
@@ -39,7 +40,7 @@ export class PeerSide {
   readonly #backups: BackupRequests;
 
   constructor(
-    base: MemberBase & { readonly stops: StopSnapshot | undefined },
+    base: MemberBase & { readonly stops: StopSnapshot | undefined; readonly marks: TermMarks },
     resources: Resources,
     connections: MemberConnections,
     requests: ClientSide['requests'],
@@ -65,6 +66,7 @@ export class PeerSide {
           backlogMs: counters.backlog.getPlain(),
           skippedCalls: context.directory.read('skipped-calls'),
           service: /"name": "([^"]+)"/.exec(context.directory.read('service.json') ?? '')?.[1],
+          marks: base.marks.list,
           isPlain: context.directory.has('replay-results') || undefined,
         }),
     });

@@ -27,9 +27,9 @@ export interface InvitationParts {
 
 /**
  * Waits until a leader wants to add this member, which has no data, and has told it where the log ends. If it is listed
- * already, it has lost its storage, and needs no invitation.
+ * already, it has lost its storage, and needs no invitation. Returns undefined if the only other member has data, and lists it.
  */
-export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader> {
+export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader | undefined> {
   const { admission, consensus, context, core, links, report, roster } = parts;
   const { memberId } = core;
   let inviterId = NULL_VALUE;
@@ -59,6 +59,9 @@ export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader>
     let canvassNs = core.nowNs;
     while (leader === undefined) {
       const listing = roster.peers.filter(({ id }) => admission.isListedBy(id));
+      if (admission.right.isPair && listing.some(({ id }) => admission.right.hasData(id))) {
+        return undefined;
+      }
       if (core.nowNs >= canvassNs) {
         canvassNs = core.nowNs + context.electionStatusIntervalNs;
         for (const { id } of listing) {

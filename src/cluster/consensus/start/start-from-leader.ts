@@ -87,11 +87,8 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   const { context, core, recordingLog, report } = parts;
   const isEmpty = recordingLog.entries.length === 0;
   parts.admission.onFilesOpened();
-  if (isEmpty && context.joinsCluster) {
-    while (!(yield* tryToCopy(parts, yield* awaitInvitation(parts)))) {
-      const retryNs = core.nowNs + RETRY_INTERVAL_NS;
-      yield* untilTrue(() => core.nowNs >= retryNs);
-    }
+  if (isEmpty && (context.joinsCluster || readRepairNote(context.directory) === 'emptied') && (yield* join(parts))) {
+    context.directory.replace('needs-repair', undefined);
     return;
   }
   const { isAlone } = parts.roster;
@@ -131,10 +128,22 @@ export function* startFromLeader(parts: StartFromLeaderParts): Procedure<void> {
   }
 }
 
+/** Copies the data of a running cluster. Returns false for one of two members, without which the other cannot lead. */
+function* join(parts: StartFromLeaderParts): Procedure<boolean> {
+  for (let leader = yield* awaitInvitation(parts); leader !== undefined; leader = yield* awaitInvitation(parts)) {
+    if (yield* tryToCopy(parts, leader)) {
+      return true;
+    }
+    const retryNs = parts.core.nowNs + RETRY_INTERVAL_NS;
+    yield* untilTrue(() => parts.core.nowNs >= retryNs);
+  }
+  return false;
+}
+
 /** Returns what the last run has found wrong with the data, if a copy can still help. @throws ClusterError MEMBERS_DIFFER */
 function takeRepairNote({ context, recordingLog, roster }: StartFromLeaderParts): RepairNote | undefined {
   const note = readRepairNote(context.directory);
-  if (recordingLog.entries.length === 0 || (note === 'damaged' && roster.voters.length < 3)) {
+  if (recordingLog.entries.length === 0 || note === 'emptied' || (note === 'damaged' && roster.voters.length < 3)) {
     context.directory.replace('needs-repair', undefined);
     return undefined;
   }
@@ -243,6 +252,7 @@ function* copyFromLeader(parts: StartFromLeaderParts, leader: FoundLeader): Proc
     background.addCleanUp(copier.purge(recordingId));
     throw error;
   }
+  context.directory.replace('disputed-results', undefined);
   admission.onCaughtUp(stopPosition);
   // An archive that has lost its catalog assigns the same ids again.
   const inUse = new Set(recordingLog.entries.map((entry) => entry.recordingId));

@@ -2,8 +2,9 @@ import { AeronError, AeronEvent, AgentTerminationError, MILLISECOND_NS, SECOND_N
 import { MemberDirectory, type RepairNote, writeRepairNote } from '../../files/mod.ts';
 import { ClusterRole, encodeSumsReport, type SumsReport } from '../../protocol/mod.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
+import type { EntrySums } from '../state/entry-sums.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
-import type { EntrySums } from './entry-sums.ts';
+import { ResultDispute } from './result-dispute.ts';
 import { type Difference, type Subject, SumsComparison } from './sums-comparison.ts';
 
 const POLL_INTERVAL_NS: number = 20 * MILLISECOND_NS;
@@ -14,8 +15,7 @@ const REPEAT_NS: number = 60 * SECOND_NS;
 const ADVICE: Readonly<Record<Subject, string>> = {
   log: 'Keep the data of all members, and see "A member cannot follow" in docs/operate/troubleshooting.md',
   results:
-    'A failover can change what clients have seen. Give all members the same code, settings and files; see "When members differ" ' +
-    'in docs/aeron/changing-the-code.md',
+    'Give all members the same code, settings and files; see "When members differ" in docs/aeron/changing-the-code.md',
 };
 
 /**
@@ -23,12 +23,14 @@ const ADVICE: Readonly<Record<Subject, string>> = {
  *
  *     a majority has another entry, and the same log otherwise   ─▶ it is damage: the member restarts, and copies the leader's data
  *     a majority has other entries                               ─▶ these may be the only copy of calls: it exits, and keeps them
- *     any other difference, or one of the results                ─▶ a warning
+ *     any other difference, or one of the results                ─▶ a warning, and with 'enforce' a `ResultDispute`
  */
 export class MemberComparison {
   readonly #cluster: ServiceCluster;
   readonly #proxy: ConsensusModuleProxy;
   readonly #comparison: SumsComparison;
+  readonly #sums: EntrySums;
+  #dispute: ResultDispute | undefined;
   readonly #reported: Map<string, { readonly warning: Error; readonly timeNs: number }> = new Map();
   #nowNs: number = Number.NEGATIVE_INFINITY;
   #differsSinceNs: number | undefined;
@@ -36,7 +38,20 @@ export class MemberComparison {
   constructor(cluster: ServiceCluster, proxy: ConsensusModuleProxy, sums: EntrySums) {
     this.#cluster = cluster;
     this.#proxy = proxy;
+    this.#sums = sums;
     this.#comparison = new SumsComparison(sums);
+  }
+
+  /** Called when the service has started, and before it applies an entry. */
+  start(): void {
+    const { compareResults, logPosition } = this.#cluster;
+    this.#sums.start(logPosition);
+    if (compareResults === 'enforce') {
+      this.#dispute = new ResultDispute(this.#directory, this.#sums, this.#comparison);
+      this.#silence(this.#dispute.reason);
+    } else {
+      this.#directory.replace('disputed-results', undefined);
+    }
   }
 
   hear(report: SumsReport): void {
@@ -56,13 +71,43 @@ export class MemberComparison {
     }
     const { difference } = this.#comparison;
     this.#differsSinceNs = difference && (this.#differsSinceNs ?? nowNs);
-    if (difference === undefined) {
+    const isClear = difference?.isNarrow === true && difference.wrong !== 'unknown';
+    const verdict = isClear || nowNs - (this.#differsSinceNs ?? nowNs) >= PATIENCE_NS ? difference : undefined;
+    if (verdict !== undefined) {
+      this.#act(verdict);
+    }
+    try {
+      this.#dispute?.judge(verdict?.subject === 'results' && !verdict.isOfOtherProgram ? verdict : undefined);
+    } finally {
+      this.#silence(this.#dispute?.reason);
+    }
+    if (difference === undefined && !this.#cluster.isSilenced) {
       this.#reported.clear();
-    } else if (
-      (difference.isNarrow && difference.wrong !== 'unknown') ||
-      nowNs - this.#differsSinceNs! >= PATIENCE_NS
-    ) {
-      this.#act(difference);
+    }
+  }
+
+  get #directory(): MemberDirectory {
+    const { aeron, context } = this.#cluster;
+    return MemberDirectory.ofCluster(aeron.context.platform.files, context.clusterDir);
+  }
+
+  #silence(reason: string | undefined): void {
+    const cluster = this.#cluster;
+    if (reason === undefined && !cluster.isSilenced) {
+      return;
+    }
+    cluster.isSilenced = reason !== undefined;
+    cluster.health.set('disputed', reason);
+    if (reason === undefined) {
+      cluster.errorHandler(
+        new AeronEvent(
+          'MEMBERS_DIFFER',
+          'this member answers again, because its results have changed or are confirmed',
+        ),
+      );
+    } else if (this.#comparison.hasHeard) {
+      // After a restart, the replay usually settles the dispute before that.
+      this.#report(reason, () => new AeronError('MEMBERS_DIFFER', `this member has stopped answering: ${reason}`));
     }
   }
 
@@ -71,18 +116,21 @@ export class MemberComparison {
     if (subject === 'log' && wrong === 'this') {
       throw this.#leave(describe(difference), isNarrow && isOnlyOne ? 'misread' : 'diverged');
     }
-    const key = `${subject} ${wrong}`;
+    const text = `${describe(difference)}. ${ADVICE[subject]}`;
+    this.#report(`${subject} ${wrong}`, () => new AeronEvent('MEMBERS_DIFFER', text));
+  }
+
+  #report(key: string, newWarning: () => Error): void {
     const last = this.#reported.get(key);
     if (last === undefined || this.#nowNs - last.timeNs >= REPEAT_NS) {
-      const warning = last?.warning ?? new AeronEvent('MEMBERS_DIFFER', `${describe(difference)}. ${ADVICE[subject]}`);
+      const warning = last?.warning ?? newWarning();
       this.#reported.set(key, { warning, timeNs: this.#nowNs });
       this.#cluster.errorHandler(warning);
     }
   }
 
   #leave(what: string, note: RepairNote): AgentTerminationError {
-    const { aeron, context } = this.#cluster;
-    writeRepairNote(MemberDirectory.ofCluster(aeron.context.platform.files, context.clusterDir), note);
+    writeRepairNote(this.#directory, note);
     const cause =
       note === 'misread'
         ? new AeronError('FALLEN_BEHIND', `${what}. It copies the data of the leader at its next start`)

@@ -1,6 +1,6 @@
 import { MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
 import { MAX_REPORTED_SUMS, type Sums, type SumsReport, type Wrong, whoIsWrong } from '../../protocol/mod.ts';
-import type { EntrySums } from './entry-sums.ts';
+import type { EntrySums } from '../state/entry-sums.ts';
 
 const REPORT_INTERVAL_NS: number = 250 * MILLISECOND_NS;
 /** A report is repeated, because it is dropped when a member is busy or not connected. */
@@ -18,9 +18,17 @@ export interface Difference {
   readonly subject: Subject;
   readonly from: number;
   readonly to: number;
+  /** That of this member. */
+  readonly sum: number;
   readonly wrong: Wrong;
+  /** The member whose different results clients have seen, if it is running. */
+  readonly answeredBy: number | undefined;
+  /** Whether clients have seen the results of this one. */
+  readonly hasAnswered: boolean;
   /** The members that differ from this one. */
   readonly memberIds: readonly number[];
+  /** Whether one of them runs other scripts, as in a rolling upgrade. */
+  readonly isOfOtherProgram: boolean;
   /** Whether the range is a single entry. */
   readonly isNarrow: boolean;
   /** Whether those members agree with this one on all the rest that can be compared. */
@@ -52,6 +60,11 @@ export class SumsComparison {
     this.#sums = sums;
   }
 
+  /** Whether this member has got as far as another one has reported. */
+  get hasHeard(): boolean {
+    return this.#reports.size > 0 && this.#awaited === undefined;
+  }
+
   hear(report: SumsReport, nowNs: number): void {
     this.#hasUpdates ||= JSON.stringify(this.#reports.get(report.memberId)?.report) !== JSON.stringify(report);
     this.#reports.set(report.memberId, { report, timeNs: nowNs });
@@ -75,7 +88,20 @@ export class SumsComparison {
     const sums = this.#toReport([{ askFrom, askTo }, ...this.#others]);
     this.#hasUpdates = false;
     this.#sentNs = nowNs;
-    return { memberId, memberCount: 0, askFrom, askTo, sums };
+    return { memberId, memberCount: 0, program: this.#sums.program, askFrom, askTo, sums };
+  }
+
+  /** Returns the other members whose results in a range are known to equal those of this one, if they are a majority with it. */
+  majorityAgreeingOn(from: number, to: number): number[] | undefined {
+    const agreeing = this.#others.filter(({ sums }) => {
+      const shared = sums.filter(({ position }) => this.#at(position) !== undefined);
+      const start = shared.findLast(({ position }) => position <= from);
+      const end = shared.find(({ position }) => position >= to);
+      const sum = sumBetween('results', start, end);
+      return sum !== undefined && sum === sumBetween('results', this.#at(start!.position), this.#at(end!.position));
+    });
+    const isMajority = agreeing.length > 0 && 2 * (agreeing.length + 1) > this.#memberCount;
+    return isMajority ? agreeing.map(({ memberId }) => memberId) : undefined;
   }
 
   get #others(): SumsReport[] {
@@ -145,18 +171,22 @@ export class SumsComparison {
     }
     const { from, to } = first;
     const own = sumBetween(subject, this.#at(from), this.#at(to))!;
-    const known = others.flatMap(({ memberId, sums }) => {
+    const known = others.flatMap(({ memberId, program, sums }) => {
       const [start, end] = [from, to].map((position) => sums.find((each) => each.position === position));
       const sum = sumBetween(subject, start, end);
-      return sum === undefined ? [] : [{ memberId, sum }];
+      return sum === undefined ? [] : [{ memberId, program, sum, hasAnswered: start!.answers !== end!.answers }];
     });
     const sums = known.map(({ sum }) => sum);
     return {
       subject,
       from,
       to,
+      sum: own,
       wrong: whoIsWrong(own, sums, this.#memberCount)!,
+      hasAnswered: this.#at(from)!.answers !== this.#at(to)!.answers,
+      answeredBy: known.find(({ sum, hasAnswered }) => hasAnswered && sum !== own)?.memberId,
       memberIds: known.flatMap(({ memberId, sum }) => (sum === own ? [] : memberId)).sort((a, b) => a - b),
+      isOfOtherProgram: known.some(({ program, sum }) => sum !== own && program !== this.#sums.program),
       isNarrow: this.#sums.isOneEntry(from, to),
       isOnlyOne: ranges.every((range) => range.from < to),
     };
@@ -176,7 +206,7 @@ export class SumsComparison {
 }
 
 /** Returns undefined if the sum is unknown. */
-function sumBetween(subject: Subject, start: Sums | undefined, end: Sums | undefined): number | undefined {
+export function sumBetween(subject: Subject, start: Sums | undefined, end: Sums | undefined): number | undefined {
   const isKnown = start !== undefined && end !== undefined && (subject === 'log' || start.gaps === end.gaps);
   return isKnown ? (end[subject] - start[subject]) | 0 : undefined;
 }

@@ -18,9 +18,9 @@ import {
   TimerEventDecoder,
 } from '../../codecs/mod.ts';
 import { SESSION_HEADER_LENGTH, SESSION_ID_OFFSET } from '../../protocol/mod.ts';
-import type { EntrySums } from '../comparison/entry-sums.ts';
 import { checkSchema } from '../consensus-module/service-adapter.ts';
 import { hashOf } from '../state/entry-results.ts';
+import type { EntrySums } from '../state/entry-sums.ts';
 import type { PendingReads } from '../state/pending-reads.ts';
 import type { ServiceLogHandler } from './service-log-handler.ts';
 

@@ -73,7 +73,7 @@ class RuleChoice {
       if (recorded !== undefined && recorded.rules !== stated && timeMs < recorded.sinceMs + UPGRADE_MS) {
         this.#warn(
           `this member has changed from SBE rules ${recorded.rules} to ${stated} right after its upgrade. Members diverge unless ` +
-            'all were stopped for that change. In a rolling upgrade, remove `--rules`, upgrade the others, and then start this member with an empty directory',
+            'all were stopped for that change. In a rolling upgrade, remove `--rules`, upgrade the others, and then run `aeron repair` for this member',
         );
       }
       return stated;
@@ -95,7 +95,7 @@ class RuleChoice {
       throw new AeronError(
         'ANSWERS_CHANGED',
         `this member refuses to serve: it has applied messages by SBE rules ${GUESS} before it learned that its cluster has rules ` +
-          `${recorded.rules}. Start it with an empty directory, so that it copies the state of the others`,
+          `${recorded.rules}. Run \`aeron repair\`, so that it copies the state of the others`,
       );
     }
     if (recorded.rules === '0.4' && kind !== 'empty-text' && stated === undefined) {

@@ -2,7 +2,9 @@ import { AeronError, AeronEvent, AgentTerminationError, messageOf } from '../../
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { MemberDirectory, timestampMs } from '../../files/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
+import { hasUnseenResults } from '../comparison/result-dispute.ts';
 import { EntryResults, mix, NO_RESULTS, UNKNOWN_RESULTS } from '../state/entry-results.ts';
+import type { ResultComparison } from '../state/entry-sums.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
 import { DigestJournal } from './digest-journal.ts';
 import { snapshotPositions } from './snapshot-positions.ts';
@@ -17,6 +19,12 @@ export interface ReplayCheckOptions {
   readonly code: string;
   /** The code that may change results; by default `OVERRIDE_VARIABLE`. */
   readonly accepted?: string | undefined;
+  /** A 32-bit hash of the code without its data files. */
+  readonly program?: number;
+  /** 'warn' by default. */
+  readonly compareResults?: ResultComparison | undefined;
+  /** What the guard has noticed while the service was constructed. */
+  readonly warning?: Error | undefined;
 }
 
 /** The file `replay-results`. */
@@ -29,7 +37,8 @@ interface Note {
 
 /**
  * Keeps changed code from giving a member another past. It records a hash of the results of each entry, and compares a replay with
- * those. Unchanged code only gets a warning, because its replies may contain the clock or the role. For changed code:
+ * those. Unchanged code only gets a warning, because its replies may contain the clock or the role, unless results are
+ * enforced. For changed code:
  *
  *     an entry has other results than its record              ─▶ the member refuses to serve
  *     an entry has no record, and a power cut may have lost it ─▶ the same
@@ -41,6 +50,7 @@ interface Note {
 export class ReplayCheck {
   readonly results = new EntryResults();
   readonly #cluster: ServiceCluster;
+  readonly #sums: ServiceCluster['sums'];
   readonly #code: string;
   readonly #accepted: string | undefined;
   /** Set if this start has not copied the snapshot that the last one asked for; 'alone' if there is no other member. */
@@ -53,6 +63,8 @@ export class ReplayCheck {
   readonly #startMs: number;
   #note: Note;
   readonly #mayHaveLostRecords: boolean;
+  /** Whether the journal has results that the other members have overruled, and no client has seen. */
+  readonly #isOverruled: boolean;
   #acceptedAt: number | undefined;
   /** Whether the member has reached entries that are newer than its start. From there on, it only records. */
   #isLive = false;
@@ -65,13 +77,18 @@ export class ReplayCheck {
   #time = 0n;
   #timeMs = 0;
 
-  constructor(cluster: ServiceCluster, { code, accepted }: ReplayCheckOptions) {
+  constructor(cluster: ServiceCluster, { code, accepted, program = 0 }: ReplayCheckOptions) {
     const { clock, environment, files, processes } = cluster.aeron.context.platform;
     const { clusterDir } = cluster.context;
     this.#cluster = cluster;
+    this.#sums = cluster.compareResults === 'off' ? undefined : cluster.sums;
+    if (this.#sums !== undefined) {
+      this.#sums.program = program;
+    }
     this.#code = code;
     this.#accepted = (accepted ?? environment.get(OVERRIDE_VARIABLE))?.trim();
     this.#directory = MemberDirectory.ofCluster(files, clusterDir);
+    this.#isOverruled = hasUnseenResults(this.#directory);
     this.#copyOutcome = this.#directory.read('needs-snapshot');
     this.#directory.replace('needs-snapshot', undefined);
     this.#deferredAt =
@@ -98,8 +115,11 @@ export class ReplayCheck {
   afterEntry(callback: string, hasThrown: boolean = false): void {
     const { hasRefusal } = this.results;
     const hash = this.results.take();
-    const { logPosition, role, sums, time } = this.#cluster;
-    sums?.addResults(hasRefusal || hash === UNKNOWN_RESULTS ? undefined : hasThrown ? mix(hash, THROWN) : hash);
+    const { isSilenced, logPosition, role, time } = this.#cluster;
+    this.#sums?.addResults(
+      hasRefusal || hash === UNKNOWN_RESULTS ? undefined : hasThrown ? mix(hash, THROWN) : hash,
+      role === ClusterRole.LEADER && !isSilenced,
+    );
     if (time !== this.#time) {
       this.#time = time;
       this.#timeMs = timestampMs(time);
@@ -171,7 +191,9 @@ export class ReplayCheck {
       if (recorded !== hash && recorded !== UNKNOWN_RESULTS) {
         this.#onDifference(`${entry()} gives other replies, timers or service messages than before`, isChanged);
       }
-      return;
+      if (!this.#isAtEnd) {
+        return;
+      }
     }
     this.#isLive = timeMs >= this.#startMs || role === ClusterRole.LEADER;
     if (isChanged && !this.#isLive) {
@@ -198,11 +220,42 @@ export class ReplayCheck {
   #onDifference(what: string, isChanged: boolean): void {
     if (isChanged) {
       this.#refuseUnlessAccepted(what);
+    } else if (this.#isOverruled) {
+      this.#forgetFrom(this.#cluster.logPosition);
+    } else if (this.#cluster.compareResults === 'enforce') {
+      this.#refuseOtherSettings(what);
     } else if (!this.#hasWarned) {
       this.#hasWarned = true;
       const cause = 'Its replies depend on the clock or the role, or it reads settings or files that have changed';
       this.#cluster.errorHandler(new AeronEvent('ANSWERS_CHANGED', `with unchanged code, ${what}. ${cause}`));
     }
+  }
+
+  #refuseOtherSettings(what: string): void {
+    const { errorHandler, logPosition, memberId } = this.#cluster;
+    // It names the entry, so that a forgotten variable accepts no later change.
+    const value = `${this.#code}-${logPosition}`;
+    if (this.#accepted !== value) {
+      const cause = new AeronError(
+        'ANSWERS_CHANGED',
+        `member ${memberId} refuses to serve: with unchanged code, ${what}. Start it with its previous settings and files. To change ` +
+          'those, stop all members with SIGTERM first, which takes a snapshot. Or, to replace confirmed results, start it once with ' +
+          `${OVERRIDE_VARIABLE}=${value}`,
+      );
+      throw new AgentTerminationError(`${cause.code}: ${cause.message}`, { cause });
+    }
+    errorHandler(
+      new AeronEvent(
+        'ANSWERS_CHANGED',
+        `member ${memberId} rewrites its past, as ${OVERRIDE_VARIABLE} allows: ${what}`,
+      ),
+    );
+    this.#forgetFrom(logPosition);
+  }
+
+  #forgetFrom(logPosition: number): void {
+    this.#journal.truncate(logPosition);
+    this.#isAtEnd = true;
   }
 
   #refuseUnlessAccepted(what: string): void {
@@ -213,8 +266,8 @@ export class ReplayCheck {
       throw this.#refusal(
         what,
         `${mismatch}To keep the past, start all members with the previous code, wait until they serve, stop them with SIGTERM, which ` +
-          'takes a snapshot, and then start this code. If the other members already serve with this code, start this one with an ' +
-          `empty directory. Or, to replace confirmed results with those of this code, start once with ${override}`,
+          'takes a snapshot, and then start this code. If the other members already serve with this code, run `aeron repair` for this ' +
+          `one. Or, to replace confirmed results with those of this code, start once with ${override}`,
       );
     }
     if (this.#acceptedAt === undefined) {

@@ -28,6 +28,10 @@ export function verifiedService(service: ClusteredService, options: ReplayCheckO
   return {
     onStart(cluster, snapshotImage) {
       const container = cluster as ServiceCluster;
+      container.compareResults = options.compareResults ?? 'warn';
+      if (options.warning !== undefined) {
+        unguarded(() => container.errorHandler(options.warning));
+      }
       check = unguarded(() => new ReplayCheck(container, options));
       container.results = check.results;
       try {

@@ -45,6 +45,7 @@ export interface SessionCluster extends Pick<Cluster, 'role' | 'getClientSession
   readonly sessionHeader: SessionHeader;
   readonly sessions: { readonly replies: SessionReplies };
   readonly results?: EntryResults | undefined;
+  readonly isSilenced?: boolean;
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED in a callback in which a service may not send */
   checkForValidInvocation(): void;
 }
@@ -84,7 +85,7 @@ export class ContainerClientSession implements ClientSession {
     }
     this.cluster.checkForValidInvocation();
     this.cluster.results?.onReply(this.idLow, buffer, offset, length);
-    if (this.cluster.role !== ClusterRole.LEADER) {
+    if (this.isMocked) {
       return MOCKED_OFFER;
     }
     const { replies } = this.cluster.sessions;
@@ -101,7 +102,7 @@ export class ContainerClientSession implements ClientSession {
   offerVector(vectors: readonly DirectBufferVector[]): number {
     this.cluster.checkForValidInvocation();
     this.cluster.results?.onVector(this.idLow, vectors);
-    if (this.cluster.role !== ClusterRole.LEADER) {
+    if (this.isMocked) {
       return MOCKED_OFFER;
     }
     this.stampHeader();
@@ -124,6 +125,10 @@ export class ContainerClientSession implements ClientSession {
     return position;
   }
 
+  private get isMocked(): boolean {
+    return this.cluster.role !== ClusterRole.LEADER || this.cluster.isSilenced === true;
+  }
+
   /** @param result undefined without a publication */
   private noted(result: number = Publication.NOT_CONNECTED): number {
     if (result < 0 && this.cluster.results !== undefined) {
@@ -133,7 +138,7 @@ export class ContainerClientSession implements ClientSession {
   }
 
   private claim(length: number, bufferClaim: BufferClaim): number | undefined {
-    if (this.cluster.role !== ClusterRole.LEADER) {
+    if (this.isMocked) {
       return mockClaim(length, bufferClaim);
     }
     try {

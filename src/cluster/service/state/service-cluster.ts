@@ -13,11 +13,11 @@ import { ClusterRole, SessionHeader } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { ServiceContext } from '../api/service-options.ts';
-import type { EntrySums } from '../comparison/entry-sums.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
 import type { CopiedState } from './copied-state.ts';
 import type { EntryResults } from './entry-results.ts';
+import type { EntrySums, ResultComparison } from './entry-sums.ts';
 import { OpenSessions } from './open-sessions.ts';
 import type { PendingReads } from './pending-reads.ts';
 import { PromisedCallbacks } from './promised-callbacks.ts';
@@ -56,6 +56,9 @@ export class ServiceCluster implements Cluster {
   results: EntryResults | undefined = undefined;
   /** See `MemberComparison`; undefined in a replay, and for all services of a member but the first. */
   sums: EntrySums | undefined = undefined;
+  compareResults: ResultComparison = 'off';
+  /** Whether this member must send no replies. See `ResultDispute`. */
+  isSilenced: boolean = false;
   /** Whether the member has been told to stop. */
   isClosing = false;
   private readonly consensusModuleProxy: ConsensusModuleProxy;

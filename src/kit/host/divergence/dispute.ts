@@ -12,7 +12,7 @@ const STABLE_NS = 500 * MILLISECOND_NS;
 
 const REPAIR =
   'members differ. Restart each one that is not ready with the code, Node.js version and environment of the leader. ' +
-  'If it still differs, start it with an empty directory, one member at a time, and keep the old one';
+  'If it still differs, stop it and run `aeron repair`, one member at a time';
 
 /**
  * Decides whether a member may answer while members differ, and what the operator should do. A member answers unless it contradicts

@@ -1,5 +1,5 @@
-import { AgentTerminationError } from '../../../agrona/internal.ts';
-import { MemberDirectory } from '../../../cluster/files/mod.ts';
+import { AeronError, AgentTerminationError } from '../../../agrona/internal.ts';
+import { MemberDirectory, sealed, unsealed } from '../../../cluster/files/mod.ts';
 import { type Cluster, DigestJournal, snapshotPositions } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { FileSystem } from '../../../platform/mod.ts';
@@ -48,11 +48,15 @@ export class Evidence {
   get note(): Note {
     const text = unguarded(() => this.#directory.read('replay-digests'));
     try {
-      return { ...JSON.parse(text ?? '{}') };
+      const note: Note = { ...JSON.parse(text ?? '{}') };
+      // A damaged origin is no evidence. Those of earlier versions have no checksum.
+      const isIntact = (origin: Origin): boolean =>
+        !('checksum' in origin) || unsealed(JSON.stringify(origin)) !== undefined;
+      return { ...note, origins: note.origins?.filter(isIntact) ?? [] };
     } catch (cause) {
       throw new AgentTerminationError(
         `${this.#directory.path('replay-digests')} is damaged. Check that this member has the code that it ran before, and delete the file`,
-        { cause },
+        { cause: new AeronError('INVALID_NODE_STATE', 'a file of the member cannot be read', { cause }) },
       );
     }
   }
@@ -74,7 +78,7 @@ export class Evidence {
     const { origins = [] } = this.note;
     const others = origins.filter(({ position, nowMs }) => position !== origin.position || nowMs !== origin.nowMs);
     if (replaces || others.length === origins.length) {
-      this.update({ origins: [...others, origin].slice(-MAX_ORIGINS) });
+      this.update({ origins: [...others, JSON.parse(sealed(origin))].slice(-MAX_ORIGINS) });
     }
   }
 }

@@ -201,7 +201,7 @@ export class MemberVerifier implements Verifier {
           'the version of Node.js has changed, or a handler is not deterministic. The log and the snapshots are intact. Start the previous ' +
           'code; to change it, stop the whole cluster gracefully first (aeron cluster-tool <members> shutdown), ' +
           'or give the service a new version. If the other members already ' +
-          'serve with this code, start this one with an empty directory. Or, to replace acknowledged ' +
+          'serve with this code, run `aeron repair` for this one. Or, to replace acknowledged ' +
           `results with those of this code, start once with ${OVERRIDE_VARIABLE}=${own}`,
       );
     }

@@ -269,7 +269,7 @@ function checkFormat(header: SnapshotHeader): void {
 export function damaged(what: string, cause?: unknown): AeronError {
   return new AeronError(
     'INVALID_SNAPSHOT',
-    `the snapshot of the service is damaged: ${what}. If other members are running, empty the directory of this one: it then copies ` +
+    `the snapshot of the service is damaged: ${what}. If other members are running, run \`aeron repair\` for this one: it then copies ` +
       'theirs. Otherwise, `aeron cluster-tool <cluster dir> invalidate-latest-snapshot` returns to an earlier one',
     { cause },
   );

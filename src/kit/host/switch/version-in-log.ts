@@ -72,7 +72,7 @@ export function answeredByOther({ name, version }: AnyService, other: number): A
     other < version
       ? `Give this program version ${other} too, with 'previous' in the definition, or shut version ${other} down with a snapshot ('aeron ` +
         `cluster-tool <cluster dir> shutdown') before you start version ${version}. If the other members have a snapshot of version ` +
-        `${version}, empty the directory of this one: it then copies their state`
+        `${version}, run \`aeron repair\` for this one: it then copies their state`
       : `Run version ${other} here`;
   return new AgentTerminationError(
     `the log has calls that were answered by version ${other} of service '${name}', and this is version ${version}, which might return ` +
@@ -90,14 +90,14 @@ export function cannotFollow(
   const where = `service '${name}' has switched to version ${version} at position ${position} of the log`;
   if (failure !== undefined) {
     return new AgentTerminationError(
-      `${where}, but on this member ${failure}. Install the program that the other members have, or empty the directory of this ` +
+      `${where}, but on this member ${failure}. Install the program that the other members have, or run \`aeron repair\` for this ` +
         'member: it then copies their state',
     );
   }
   const advice =
     own < version
       ? 'Install the program that the other members have: there is no way back after a switch'
-      : "Give this program the version before too, with 'previous' in the definition, or empty the directory of this member: it then " +
+      : "Give this program the version before too, with 'previous' in the definition, or run `aeron repair` for this member: it then " +
         'copies the state of the others';
   return new AgentTerminationError(`${where}, and this member has applied the log with version ${own}. ${advice}`);
 }

@@ -1,3 +1,6 @@
+import type { MemberDirectory } from './member-directory.ts';
+import { sealed, unsealed } from './sealed-json.ts';
+
 /**
  * Identifies the first entry of a term in a committed log. Term numbers do not: after a disk was rolled back, a second leader can
  * be elected with the same number. Each leader writes its own time into that entry, and all that follows until the next one is
@@ -29,3 +32,19 @@ export function areTermMarks(marks: unknown, maxCount: number): marks is readonl
 /** A member keeps more marks than it sends, so that it can also judge a member that has been away for long. */
 export const MAX_KEPT_MARKS: number = 64;
 export const MAX_SENT_MARKS: number = 6;
+
+/** The file `term-marks`. */
+interface StoredMarks {
+  /** Names the log for which they hold. */
+  readonly log: string;
+  readonly marks: readonly TermMark[];
+}
+
+export function formatTermMarks(stored: StoredMarks): string {
+  return sealed(stored);
+}
+
+/** Returns undefined if the file is missing or damaged. It is not synced, so a power cut may have torn it. */
+export function readTermMarks(directory: MemberDirectory): StoredMarks | undefined {
+  return unsealed<StoredMarks>(directory.read('term-marks'));
+}

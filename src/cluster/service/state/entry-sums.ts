@@ -1,9 +1,12 @@
 import type { Sums } from '../../protocol/mod.ts';
-import { mix, NO_RESULTS } from '../state/entry-results.ts';
+import { mix, NO_RESULTS } from './entry-results.ts';
+
+/** What a member does when the results of its service differ from those of the others. */
+export type ResultComparison = 'enforce' | 'warn' | 'off';
 
 /** Enough for the time in which members narrow a difference down, at 100,000 entries a second. */
 const RECENT_ENTRIES: number = 64 * 1024;
-const WORDS_PER_ENTRY: number = 3;
+const WORDS_PER_ENTRY: number = 4;
 const MAX_ANCHORS: number = 4;
 
 /**
@@ -13,6 +16,8 @@ const MAX_ANCHORS: number = 4;
 export class EntrySums {
   /** The end of the last entry. */
   position: number = 0;
+  /** A hash of the scripts that give the results. */
+  program: number = 0;
   /** The sums at the start and at the latest snapshots, from which other members may have started. */
   readonly anchors: Sums[] = [];
   readonly #positions: Float64Array = new Float64Array(RECENT_ENTRIES);
@@ -21,20 +26,24 @@ export class EntrySums {
   #log: number = 0;
   #results: number = 0;
   #gaps: number = 0;
+  #answers: number = 0;
   #hasResults: boolean = false;
   #isAtSnapshot: boolean = false;
 
   start(position: number): void {
     this.position = position;
-    this.anchors.push({ position, log: 0, results: 0, gaps: 0 });
+    this.anchors.push({ position, log: 0, results: 0, gaps: 0, answers: 0 });
   }
 
   /**
    * Adds the results of the current entry. Without any call, all results count as unknown.
    * @param hash undefined if they cannot be compared
    */
-  addResults(hash: number | undefined): void {
+  addResults(hash: number | undefined, isAnswered: boolean): void {
     this.#hasResults = true;
+    if (isAnswered) {
+      this.#answers = (this.#answers + 1) | 0;
+    }
     if (hash === undefined) {
       this.#gaps = (this.#gaps + 1) | 0;
     } else if (hash !== NO_RESULTS) {
@@ -60,6 +69,7 @@ export class EntrySums {
     words[slot * WORDS_PER_ENTRY] = this.#log;
     words[slot * WORDS_PER_ENTRY + 1] = this.#results;
     words[slot * WORDS_PER_ENTRY + 2] = this.#gaps;
+    words[slot * WORDS_PER_ENTRY + 3] = this.#answers;
     if (this.#isAtSnapshot) {
       this.#isAtSnapshot = false;
       this.anchors.push(this.#sumsOf(this.#count - 1));
@@ -100,8 +110,8 @@ export class EntrySums {
 
   #sumsOf(index: number): Sums {
     const slot = index % RECENT_ENTRIES;
-    const [log, results, gaps] = this.#words.subarray(slot * WORDS_PER_ENTRY);
-    return { position: this.#positions[slot]!, log: log!, results: results!, gaps: gaps! };
+    const [log, results, gaps, answers] = this.#words.subarray(slot * WORDS_PER_ENTRY);
+    return { position: this.#positions[slot]!, log: log!, results: results!, gaps: gaps!, answers: answers! };
   }
 }
 

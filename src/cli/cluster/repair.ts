@@ -1,0 +1,34 @@
+import { repair as repairMember } from '../../operations/internal.ts';
+import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { UsageError } from '../arguments.ts';
+import { confirmed } from '../confirm.ts';
+
+/** `aeron repair <members> --dir <directory>`. */
+export async function repair(line: AdminLine<{ dir: string; yes: boolean }>): Promise<number> {
+  const { dir, yes } = line.flags;
+  if (line.words.length !== 1 || dir === undefined || !line.words[0]!.includes(':')) {
+    throw new UsageError(
+      'needs the members, and the directory of the stopped one, as in: aeron repair a:9000,b:9000,c:9000 --dir data/bank-0',
+    );
+  }
+  const options = await adminOptionsOf(line);
+  let hasDoubt = false;
+  const confirm = async (doubt: string): Promise<boolean> => {
+    hasDoubt = true;
+    console.error(`WARNING: ${doubt}.`);
+    const withoutTerminal = 'nothing was changed. To set the data aside anyway, add --yes';
+    return yes === true || confirmed('Set the data aside anyway?', withoutTerminal, options.signal);
+  };
+  const old = await repairMember({ ...options, directory: dir, confirm });
+  if (old === undefined) {
+    console.error('Nothing was changed.');
+    return 1;
+  }
+  console.log(
+    hasDoubt
+      ? `The old data is in ${old}. Keep it: it may have the only copy of calls.`
+      : `The leader has all that this member had committed. The old data is in ${old}; delete it once the member is ready.`,
+  );
+  console.log('Start the member. It copies the data of the leader, and votes when it has caught up.');
+  return 0;
+}
