@@ -17,7 +17,7 @@ export async function join(
   survey: Survey,
   member: Instance,
 ): Promise<void> {
-  const { deployment, source, operator } = operation;
+  const { deployment, operator } = operation;
   const id = member.memberId!;
   const address = deployment.members[id]!;
   const old = survey.members.find((each) => each.id === id);
@@ -27,7 +27,7 @@ export async function join(
       `${difference}, where it is running. To replace that machine, shut it down first. Otherwise correct the target`,
     );
   }
-  if (source.secrets['member']!.variables['AERON_CLUSTER_JOIN'] !== 'true') {
+  if (!operation.membersJoin) {
     throw failure(`${difference}. To let it join, add AERON_CLUSTER_JOIN=true to the target's member.env`);
   }
   await operation.confirm(`Add member ${id} at ${address}${old ? `, in place of ${old.address}` : ''}?`, difference);

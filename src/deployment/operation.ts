@@ -3,6 +3,7 @@ import type { LockResult, WaitClock, Waiter } from '../operations/internal.ts';
 import { type History, latestOf, withVersion } from './history.ts';
 import { failure } from './program.ts';
 import type { Deployment, Instance, Inventory, Runtime, Version } from './runtime.ts';
+import { PERMIT } from './tasks/data.ts';
 import { OUTCOME, type TaskOutcome, type TaskRequest, type Tasks } from './tasks/tasks.ts';
 
 /** What the task program of a version says about a step that it does not have. */
@@ -77,7 +78,14 @@ export class Operation implements OperationParts {
   }
 
   static async begin(parts: OperationParts): Promise<Operation> {
-    return new Operation(parts, await parts.runtime.lock(parts.operator.name));
+    const operation = new Operation(parts, await parts.runtime.lock(parts.operator.name));
+    if (operation.history.serial === 0) {
+      const states = await Promise.all(operation.members.map((member) => parts.runtime.state(member)));
+      if (states.every(({ version }) => version === undefined)) {
+        operation.history = { ...operation.history, needsPermits: true };
+      }
+    }
+    return operation;
   }
 
   /** Those that can be reached. */
@@ -95,13 +103,26 @@ export class Operation implements OperationParts {
   }
 
   async installSource(): Promise<void> {
-    const version = await this.source.build(this.inventory.architectures, this.inventory.nodeVersions);
+    const version = await this.#build();
     if (this.version === version.id) {
       return;
     }
     this.operator.report(`Installing version ${version.id}.`);
     await this.runtime.install(version);
     this.version = version.id;
+  }
+
+  async #build(): Promise<Version> {
+    const version = await this.source.build(this.inventory.architectures, this.inventory.nodeVersions);
+    const { keys, variables } = version.secrets['member']!;
+    const member = { keys, variables: { AERON_FOUNDING_PERMIT: PERMIT, ...variables } };
+    return this.history.needsPermits ? { ...version, secrets: { ...version.secrets, member } } : version;
+  }
+
+  /** Whether a member without data waits for a running cluster, unless it has a permit. */
+  get membersJoin(): boolean {
+    const join = this.source.secrets['member']!.variables['AERON_CLUSTER_JOIN'];
+    return join === undefined ? this.history.needsPermits === true : join === 'true';
   }
 
   async call<Name extends keyof Tasks>(
@@ -156,7 +177,7 @@ export class Operation implements OperationParts {
     this.#hasInstalledForTasks = true;
     this.operator.report('The kept versions have an earlier aeron-ts, so the working directory runs some steps.');
     try {
-      const version = await this.source.build(this.inventory.architectures, this.inventory.nodeVersions);
+      const version = await this.#build();
       await this.runtime.install(version);
       return [version.id];
     } catch (error) {

@@ -46,6 +46,7 @@ export async function up(parts: OperationParts, { rollback, compare = true }: Up
   if (installed.length === 0) {
     await confirmNewCluster(operation);
   }
+  await permitFounding(operation, installed);
   const code = await ServiceCode.of(operation);
   const before = new Map([...states].filter(([instance]) => instances.includes(instance)));
   const update = new Update(operation, supervisor, code, before);
@@ -120,6 +121,22 @@ async function confirmNewCluster(operation: Operation): Promise<void> {
       `${situation}. Start without restoring it?`,
       `nothing was started, because ${situation}. To restore it, run deploy/${deployment.target}/restore. For a new cluster, ` +
         `choose another prefix: npx aeron target add ${deployment.target} --backup <url>`,
+    );
+  }
+}
+
+/** Until a deployment has succeeded, members may found the cluster. Later, a majority without data waits for a restore. */
+async function permitFounding(operation: Operation, installed: readonly Instance[]): Promise<void> {
+  const { deployment, history, members, operator, source } = operation;
+  if (history.needsPermits && history.versions.length === 0 && history.restore === undefined) {
+    for (const member of members.filter((each) => !installed.includes(each))) {
+      await operation.callRecent('permit', member.memberId!, { member });
+    }
+    await operation.record({});
+  } else if (!history.needsPermits && source.secrets['member']!.variables['AERON_CLUSTER_JOIN'] === undefined) {
+    operator.report(
+      'WARNING: if most members lose their disks, they form a new, empty cluster. To prevent that, add AERON_CLUSTER_JOIN=true ' +
+        `to the member.env of target '${deployment.target}'.`,
     );
   }
 }

@@ -363,3 +363,23 @@ describe('restore', () => {
     assert.match(machines.disks[0]!.data!, /restored/);
   });
 });
+
+describe('the founding of a cluster', () => {
+  const permitsOf = ({ steps }: TestMachines) => steps.filter((step) => step === 'permit').length;
+
+  it('is permitted by the first up alone, and every version needs that permit', async () => {
+    const machines = await deployed();
+    assert.deepEqual([permitsOf(machines), Object.keys(machines.memberVariables)], [3, ['AERON_FOUNDING_PERMIT']]);
+    await up(machines.parts('new', NEW));
+    assert.deepEqual([permitsOf(machines), Object.keys(machines.memberVariables)], [0, ['AERON_FOUNDING_PERMIT']]);
+    assert.doesNotMatch(machines.output.join(), /WARNING/);
+  });
+
+  it('needs no permit on a target of an earlier aeron-ts, which gets a warning', async () => {
+    const machines = await deployed();
+    machines.forgetPermits();
+    await up(machines.parts('new', NEW));
+    assert.deepEqual(machines.memberVariables, {});
+    assert.match(machines.output.join(), /WARNING: if most members lose their disks.*AERON_CLUSTER_JOIN=true/);
+  });
+});

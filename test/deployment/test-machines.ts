@@ -42,6 +42,8 @@ export class TestMachines {
   steps: string[] = [];
   output: string[] = [];
   active: string | undefined;
+  /** Of the version that was installed last. */
+  memberVariables = {};
   leader = 0;
   nowMs = 0;
   /** The time of the last entry that a restore finds. */
@@ -99,6 +101,11 @@ export class TestMachines {
     this.nowMs += CAUGHT_UP_MS;
   }
 
+  /** As if an earlier aeron-ts had begun the target. */
+  forgetPermits(): void {
+    for (const [host, record] of this.#records) this.#records.set(host, record.replace(',"needsPermits":true', ''));
+  }
+
   stopMember(id: number): void {
     this.#processes.get(`member-${id} ${this.hosts[id]}`)!.startMs = undefined;
   }
@@ -108,7 +115,7 @@ export class TestMachines {
     const id = `${name}-${settings}`;
     const killed = new AbortController();
     const secrets = {
-      member: { keys: {}, variables: { AERON_CLUSTER_JOIN: 'true' } },
+      member: { keys: {}, variables: {} },
       backup: { keys: {}, variables: {} },
     };
     this.#programs.set(id, program);
@@ -174,7 +181,10 @@ export class TestMachines {
           records: hosts.flatMap((host) => this.#records.get(host) ?? []),
           obsolete: [],
         })),
-      install: ({ id }) => onEach('install', (host) => this.#installed.add(`${id} ${host}`)),
+      install: ({ id, secrets }) => {
+        this.memberVariables = secrets['member']!.variables;
+        return onEach('install', (host) => this.#installed.add(`${id} ${host}`));
+      },
       state: (instance) => on('state', instance, (key) => this.#stateOf(instance, key)),
       start: (instance, version) => on('start', instance, (key) => this.#start(instance, key, version)),
       stop: async (instances) => {
@@ -278,7 +288,8 @@ export class TestMachines {
     const isAsked = ![this.#image, this.active].includes(ofLeader);
     if (/status|review|deploy|Member/.test(name)) assert(this.#answering.length > 0, 'no member answers');
     if (/status|review|deploy/.test(name) && !release) this.violations.push('a plain service got a call of the kit');
-    if (member !== undefined && this.#upFor(0).length > 0) this.violations.push(`${name} while members run`);
+    const disturbed = this.#upFor(0).filter((id) => name !== 'permit' || id === input);
+    if (member !== undefined && disturbed.length > 0) this.violations.push(`${name} while members run`);
     switch (name) {
       case 'manifest':
         return { release, isKit: release !== undefined };
@@ -288,6 +299,8 @@ export class TestMachines {
           return { isHeld: false, refusal: `locked by ${this.holder}` };
         this.holder = input.durationMs > 0 ? input.holder : undefined;
         return { isHeld: true };
+      case 'permit':
+        return undefined;
       case 'save':
         assert(!this.isStoreFull, 'the store is full');
         this.hasUnsavedCalls &&= input.id !== this.leader;

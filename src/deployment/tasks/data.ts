@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   BackupStore,
@@ -7,12 +7,15 @@ import {
   type RestoreOptions,
   readUploadKey,
   restoreMembers,
+  setAside,
 } from '../../operations/internal.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { failure } from '../program.ts';
 import type { TaskContext } from './context.ts';
 
 const DATA = 'data';
+/** With a hyphen and the id of a member, the file that lets it found a cluster. It is lost with the member's disk. */
+export const PERMIT: string = `${DATA}/.founding`;
 
 export interface BackupWish extends Pick<RestoreOptions, 'until' | 'timeline' | 'beforeMigration'> {
   readonly from: string;
@@ -52,12 +55,19 @@ export async function save(
   { url, key, id }: { readonly url: string; readonly key: string; readonly id: number },
 ): Promise<void> {
   const store = new BackupStore(openStore(url, { signal, onRetry: print }), await readUploadKey(key));
-  for (const name of readdirSync(DATA).filter((each) => each.endsWith(`-${id}`))) {
+  for (const name of readdirSync(DATA).filter((each) => each.endsWith(`-${id}`) && !each.startsWith('.'))) {
     const problem = await completeBackup(store, join(DATA, name));
     if (problem !== undefined) {
       print(`WARNING: calls that only ${name} has cannot be added to the backup, and stay in its old data: ${problem}`);
     }
   }
+}
+
+/** Lets a member that has never run found the cluster. */
+export async function permit(_: TaskContext, id: number): Promise<void> {
+  const { files } = nativePlatform();
+  files.writeWhole(`${PERMIT}-${id}`, new Uint8Array());
+  files.syncDirectory(DATA);
 }
 
 /** Restores a member beside its present data. */
@@ -78,11 +88,7 @@ export async function swap({ print }: TaskContext, id: number): Promise<void> {
   const { files } = nativePlatform();
   for (const name of readdirSync(stageOf(id))) {
     if (existsSync(join(DATA, name))) {
-      const aside = join(realpathSync(DATA), 'replaced', new Date().toISOString().replaceAll(':', '-'));
-      mkdirSync(aside, { recursive: true });
-      files.syncDirectory(join(aside, '..'));
-      renameSync(join(DATA, name), join(aside, name));
-      files.syncDirectory(aside);
+      const aside = setAside(join(DATA, name));
       print(`The old data of ${name} is in ${aside}. Delete it when you no longer need it.`);
     }
     renameSync(join(stageOf(id), name), join(DATA, name));

@@ -9,7 +9,7 @@ import {
 import { type Manifest, readManifest } from '../artifact/manifest.ts';
 import { deploy, review, status } from './code.ts';
 import type { TaskContext } from './context.ts';
-import { check, save, stage, stored, swap } from './data.ts';
+import { check, permit, save, stage, stored, swap } from './data.ts';
 
 /** Begins the last line of a task's output, which has its `TaskOutcome` as JSON. */
 export const OUTCOME = 'aeron-task-outcome ';
@@ -36,6 +36,7 @@ export const TASKS = {
   manifest,
   claim,
   survey,
+  permit,
   removeMember,
   addMember,
   status,

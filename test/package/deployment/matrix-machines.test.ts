@@ -32,8 +32,9 @@ testTarget(
     await test.test('a machine with another name takes its place', async () => {
       await machines.add('d');
       await target.add('d:9000,b:9000,c:9000');
+      world.project.write('credentials/env/production/member.env', 'AERON_CLUSTER_JOIN=false\n');
       assert.match(await target.run('up --yes', 1), /add AERON_CLUSTER_JOIN=true to the target's member\.env/);
-      world.project.write('credentials/env/production/member.env', 'AERON_CLUSTER_JOIN=true\n');
+      world.project.write('credentials/env/production/member.env', '');
       await target.sell(() => target.run('up --yes'));
       assert.deepEqual(await target.programs(), [2, 2, 2]);
       assert.deepEqual(hostsOf('backup'), ['b', 'd']);
