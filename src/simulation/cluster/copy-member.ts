@@ -10,7 +10,7 @@ export function copyMember(source: SimulatedHost, target: SimulatedHost): void {
   const directories = [CLUSTER_DIRECTORY, ARCHIVE_DIRECTORY];
   for (const directory of directories) {
     to.makeDirectories(directory);
-    for (const name of from.list(directory).filter((each) => !each.includes('-mark'))) {
+    for (const name of from.list(directory).filter((each) => !/-mark\b/.test(each))) {
       if (from.stat(`${directory}/${name}`)?.kind === 'directory') {
         directories.push(`${directory}/${name}`);
         continue;

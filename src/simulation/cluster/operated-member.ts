@@ -253,6 +253,7 @@ export class OperatedMember {
   restoreFrom(source: OperatedMember, restartAfterNs: number): void {
     this.#end(() => this.#member.wipe(), restartAfterNs);
     copyMember(source.host, this.host);
+    this.hasData = false;
     this.#stage.story.tell(`${this.scenario.name} is restored from ${source.scenario.name}`);
   }
 

@@ -119,6 +119,7 @@ export class OperatorRun {
     if (flip !== undefined) {
       draw.chance(0.5) && stop(victim);
       flip();
+      site.repairs = true;
       this.#damaged = victim;
     }
     if (has('lost disk') || has('foreign volume')) {
@@ -192,7 +193,7 @@ export class OperatorRun {
       const isForeign = this.#foreign.delete(member);
       if (!member.isRunning && member === this.#damaged) {
         // Without a leader, it exits with a damaged snapshot, and its supervisor starts it again.
-        assert.match(site.reports[member.id]!, /damaged|not what was recorded|cannot be loaded/);
+        assert.match(site.reports[member.id]!, /damaged|not what was recorded|cannot be loaded|catalog|version/);
         member.kill();
       } else if (!member.isRunning) {
         assert(isEdited || isForeign, `member ${member.id} has exited although nothing is wrong with it`);

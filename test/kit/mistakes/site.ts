@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { AeronError, formatError, MILLISECOND_NS, SECOND_NS } from '../../../src/agrona/internal.ts';
+import { doubtAbout, isFileDamage } from '../../../src/cluster/admin/mod.ts';
+import { MemberDirectory, readIdentityRecord, readTermMarks, writeRepairNote } from '../../../src/cluster/files/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { connect } from '../../../src/kit/mod.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
@@ -29,6 +31,9 @@ export class Site {
   readonly reports: string[] = [];
   readonly endpoints: string[];
   readonly #driver: SimulatedMediaDriver;
+  /** Whether members with damaged files repair themselves. */
+  repairs = false;
+  readonly #repairing = new Set<SimulatedMember>();
   #failure: unknown;
 
   /** @param newService replaces the till */
@@ -116,12 +121,47 @@ export class Site {
     }
   }
 
+  /** As `serve` does, with a supervisor that starts it again until there is a leader. */
+  async #repair(member: SimulatedMember): Promise<void> {
+    await this.sleep(0);
+    if (member.isRunning || this.#repairing.has(member)) {
+      return;
+    }
+    this.#repairing.add(member);
+    member.kill();
+    await this.until('the others have a leader', () => this.cluster.leader?.commitPosition !== undefined);
+    await this.sleep(1000);
+    const open = ({ host }: SimulatedMember) => {
+      const { platform } = host.process('repair');
+      return [platform, new MemberDirectory(platform.files, '')] as const;
+    };
+    const { leader } = this.cluster;
+    const [, theirs] = open(leader ?? member);
+    const answer = leader && {
+      lineage: readIdentityRecord(theirs),
+      marks: readTermMarks(theirs)?.marks,
+      position: leader.commitPosition!,
+    };
+    const doubt = doubtAbout(...open(member), answer);
+    this.story.tell(`member ${member.id} repairs itself: ${doubt ?? 'no doubt'}`);
+    if (doubt === undefined) {
+      member.wipe();
+      const [{ files }, directory] = open(member);
+      files.makeDirectories(directory.clusterDir);
+      writeRepairNote(directory, 'emptied');
+    }
+    this.#repairing.delete(member);
+    this.restart(member);
+  }
+
   #report(id: number, error: unknown): void {
     this.reports[id] += formatError(error);
     this.story.tell(`member ${id}: ${String(error).slice(0, 400)}`);
     for (let cause = error; AeronError.is(cause); cause = cause.cause) {
       this.story.visit(`reported: ${cause.code}`);
-      if (cause.code === 'FALLEN_BEHIND') {
+      if (cause === error && this.repairs && isFileDamage(error)) {
+        this.beside(this.#repair(this.cluster.members[id]!));
+      } else if (cause.code === 'FALLEN_BEHIND') {
         // `serve` relaunches such a member.
         this.beside(this.sleep(0).then(() => this.restart(this.cluster.members[id]!)));
       }

@@ -5,12 +5,12 @@ import type { Site } from './site.ts';
 
 /**
  * What can happen to the disk of one member, with the faults that it is not combined with. No member present could know of a
- * rollback while the only other one with the calls is away. A power cut loses hashes that were not synced.
+ * rollback while the only other one with the calls is away.
  */
 export const STORAGE_MISTAKES = {
   'rolled-back disk': ['reboot', 'partition'],
   'cloned volume': [],
-  'flipped bit': ['power cut'],
+  'flipped bit': [],
 } as const;
 
 /** Copies the files of a member as a VM snapshot does. Returns a function that puts them in the place of those of a dead member. */
@@ -23,7 +23,7 @@ export function imageOf({ world }: Site, source: SimulatedMember): (member: Simu
   };
 }
 
-/** Chooses a bit in the recordings of a member, or in their hashes. Returns a function that flips it. */
+/** Chooses a bit in any file of a member. Returns a function that flips it. */
 export function chooseBit({ story }: Site, member: SimulatedMember, draw: Draw): () => void {
   const onDisk = <Result>(use: (files: FileSystem) => Result): Result => {
     const process = member.host.process('cosmic ray');
@@ -38,21 +38,33 @@ export function chooseBit({ story }: Site, member: SimulatedMember, draw: Draw):
       .findLastIndex((byte) => byte !== 0) + 1;
   const [path, length] = onDisk((files) =>
     draw.pick(
-      files
-        .list('/archive')
-        .filter((name) => name.includes('.rec'))
-        .map((name) => [`/archive/${name}`, usedLength(files, `/archive/${name}`)] as const)
+      ['/archive', '/cluster']
+        .flatMap((directory) => filesIn(files, directory))
+        .map((path) => [path, usedLength(files, path)] as const)
         .filter(([, used]) => used > 0),
     ),
   );
-  const [offset, bit] = [draw.between(0, length - 1), draw.between(0, 7)];
+  // Most of a sparse file means nothing, so the bit is near a byte that is in use.
+  const used = onDisk((files) =>
+    [...files.readWhole(path).subarray(0, length)].flatMap((byte, at) => (byte ? at : [])),
+  );
+  const [offset, bit] = [Math.min(length - 1, draw.pick(used) + draw.pick([0, 0, 1, 2, 5])), draw.between(0, 7)];
   return () =>
     onDisk((files) => {
-      if (files.exists(path)) {
+      if (offset < (files.stat(path)?.length ?? 0)) {
         story.tell(`bit ${bit} at ${offset} of ${path} flips on member ${member.id}`);
         const file = files.open(path, 'r+');
         file.write(Uint8Array.of(files.readWhole(path)[offset]! ^ (1 << bit)), 0, 1, offset);
         file.close();
       }
     });
+}
+
+/** Mark files are left out: they describe a running process, and each start replaces them. */
+function filesIn(files: FileSystem, directory: string): string[] {
+  return files
+    .list(directory)
+    .filter((name) => !/-mark\b/.test(name))
+    .map((name) => `${directory}/${name}`)
+    .flatMap((path) => (files.stat(path)?.kind === 'directory' ? filesIn(files, path) : path));
 }
