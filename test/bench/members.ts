@@ -14,7 +14,7 @@ export interface MemberOptions {
   readonly threads?: 'each';
   /** Runs the ledger by aeron-ts/kit, with its determinism guard, instead of the echo service. */
   readonly isLedger?: boolean;
-  /** Records the results of the echo service, as `serveMember` does. Not on the other side, which may be unable to. */
+  /** Records the results of the echo service, as `serveMember` does. Java's cannot. */
   readonly isVerified?: boolean;
   /** The main class of Java's members, for another service than the echo service. */
   readonly javaClass?: string;
@@ -48,7 +48,7 @@ export class Members {
     this.ingressEndpoints = ports.map(([ingress], id) => `${id}=localhost:${ingress}`).join(',');
     this.#options = {
       ...(threads === undefined ? {} : { threads }),
-      ...(isVerified && side === 'typescript' && { verified: true }),
+      ...(isVerified && side !== 'java' && { verified: true }),
       ...(isLedger && {
         ledger: ports.map(([ingress]) => `localhost:${ingress}`).join(','),
         'aeron.cluster.service.determinism.guard': true,

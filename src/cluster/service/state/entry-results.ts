@@ -135,10 +135,16 @@ export class EntryResults {
 }
 
 /** Leaves a range outside the buffer to the publication, which refuses it. */
-export function hashOf(seed: number, { view, capacity }: AtomicBuffer, offset: number, length: number): number {
+export function hashOf(seed: number, { i32, view, capacity }: AtomicBuffer, offset: number, length: number): number {
   let hash = mix(mix(0x1b87_3593, seed), length);
   const end = Math.min(offset + length, capacity);
   let at = Math.max(offset, 0);
+  if ((at & 3) === 0) {
+    // Faster than the view.
+    for (let word = at >> 2, endWord = Math.min(end >> 2, i32.length); word < endWord; word++, at += 4) {
+      hash = mix(hash, i32[word]!);
+    }
+  }
   for (; at + 4 <= end; at += 4) {
     hash = mix(hash, view.getInt32(at, true));
   }
