@@ -21,7 +21,8 @@ const MAX_MARGIN_LENGTH = 128 * 1024;
  * - A catch-up ends when the follower reports the very end of the log, which a busy leader has always moved by then. So the log
  *   stands still for a follower that has come close.
  *
- * A token bucket bounds the waiting. Once it is empty, the leader waits for nobody until it is full again.
+ * A token bucket bounds the waiting. Once it is empty, the leader waits for nobody until it is full again. A member that is
+ * being added has to follow for a while, so it is waited for without tokens, as long as it makes progress.
  */
 export class AppendLimit {
   readonly #state: CoreState;
@@ -33,6 +34,8 @@ export class AppendLimit {
   #roundPosition = NO_LIMIT;
   #roundNs = LONG_AGO_NS;
   #joining: Follower | undefined;
+  #newcomerPosition: number = NULL_VALUE;
+  #newcomerProgressNs: number = LONG_AGO_NS;
 
   constructor(state: CoreState) {
     this.#state = state;
@@ -53,7 +56,11 @@ export class AppendLimit {
       }
       if (isCatchingUp && (follower === this.#joining || (isRoundOver && matchPosition >= this.#roundPosition))) {
         joining = follower;
-      } else if (isLive && publicationPosition - matchPosition < 0.75 * termBufferLength) {
+      } else if (
+        isLive &&
+        member !== membership.newcomer?.member &&
+        publicationPosition - matchPosition < 0.75 * termBufferLength
+      ) {
         slowest = Math.min(slowest, matchPosition);
       }
     }
@@ -67,7 +74,21 @@ export class AppendLimit {
     // While the quorum is about as far behind, the wait is not for a minority.
     this.#isWaiting =
       joining !== undefined || (publicationPosition >= limit && commitPosition - slowest > distance / 2);
-    return limit;
+    return Math.min(limit, this.#positionOfNewcomer(termBufferLength) + distance);
+  }
+
+  #positionOfNewcomer(termBufferLength: number): number {
+    const { membership, nowNs, publicationPosition, tenure } = this.#state;
+    if (membership.newcomer?.isAdmitted !== true) {
+      return NO_LIMIT;
+    }
+    const { isLive, matchPosition } = tenure!.follower(membership.newcomer.member);
+    if (matchPosition !== this.#newcomerPosition || matchPosition >= publicationPosition) {
+      this.#newcomerPosition = matchPosition;
+      this.#newcomerProgressNs = nowNs;
+    }
+    const isNear = matchPosition !== NULL_VALUE && publicationPosition - matchPosition < 0.75 * termBufferLength;
+    return isLive && isNear && nowNs - this.#newcomerProgressNs < SILENCE_NS ? matchPosition : NO_LIMIT;
   }
 
   #spend(nowNs: number): void {
