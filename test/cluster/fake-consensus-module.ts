@@ -16,6 +16,7 @@ import {
   ClusterActionRequestEncoder,
   ClusterTimeUnit,
   JoinLogEncoder,
+  MemberSumsDecoder,
   MessageHeaderDecoder,
   MessageHeaderEncoder,
   NewLeadershipTermEventEncoder,
@@ -278,6 +279,8 @@ export class FakeConsensusModule {
         this.heard.push(`offer ${serviceId} ${buffer.getStringWithoutLength(offset + 32, length - 32)}`);
         break;
       }
+      case MemberSumsDecoder.TEMPLATE_ID:
+        break;
       default:
         assert.fail(`template ${header.templateId()}`);
     }

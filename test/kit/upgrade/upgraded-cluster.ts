@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import type { Image } from '../../../src/client/mod.ts';
 import type { Cluster, NewLeadershipTerm } from '../../../src/cluster/mod.ts';
+import { ElectionState } from '../../../src/cluster/protocol/mod.ts';
 import type { AnyService, Service } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
 import {
@@ -125,6 +126,11 @@ export class UpgradedCluster {
   /** Checks that all members have the same replicated state when they are at rest. */
   async assertAlike(): Promise<void> {
     await this.untilActive();
+    // An active member may still repeat a catch-up that clashed with that of its last process.
+    const { members } = this.simulated.cluster;
+    await this.simulated.until('all members follow', () =>
+      members.every((it) => it.electionState === ElectionState.CLOSED),
+    );
     await this.run(100);
     const [first, ...others] = this.services.map(({ replicated }) => decode(replicated));
     for (const other of others) {
