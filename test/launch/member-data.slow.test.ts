@@ -41,12 +41,20 @@ function newSite(count: number) {
       const check = place.aeron(['rollout', members.join(), '--check']);
       return (await check.exit()) === 0;
     });
-  return { members, dir, lines, startOne, start, stop, count: count1, repair, untilHealthy };
+  /** On a busy machine, the successor can lose its election, and the command says to try again. */
+  const lead = (id: number) =>
+    until(`member ${id} leads`, () =>
+      new ClusterAdmin({ members }).transferLeadership(id).then(
+        () => true,
+        (error) => (/try again/.test(error.message) ? false : Promise.reject(error)),
+      ),
+    );
+  return { members, dir, lines, lead, startOne, start, stop, count: count1, repair, untilHealthy };
 }
 
 describe('aeron repair', () => {
   it('sets data aside without asking only if the leader has all of it', async () => {
-    const { members, dir, start, stop, count, repair, untilHealthy } = newSite(3);
+    const { dir, lead, start, stop, count, repair, untilHealthy } = newSite(3);
     await start(0, 1, 2);
     assert.equal(await count(), 1);
     assert.match(await repair(2, 1), /uses the directory/);
@@ -79,7 +87,7 @@ describe('aeron repair', () => {
     assert.match(await repair(0, 1), /is set aside already/);
     await start(0);
     await untilHealthy();
-    await new ClusterAdmin({ members }).transferLeadership(0);
+    await lead(0);
     assert.equal(await count(), 6);
   });
 
@@ -135,7 +143,7 @@ describe('a constructor that reads the clock', () => {
 
 describe('a member that cannot read its files', () => {
   it('keeps them without a leader, and otherwise copies its data by itself', async () => {
-    const { members, dir, lines, start, stop, count, untilHealthy } = newSite(3);
+    const { dir, lead, lines, start, stop, count, untilHealthy } = newSite(3);
     await start(0, 1, 2);
     assert.equal(await count(), 1);
     await stop(0, 1, 2);
@@ -148,7 +156,7 @@ describe('a member that cannot read its files', () => {
     assert(existsSync(`${dir}/member-2/damaged/archive`));
     await untilHealthy();
     await until('the old files are deleted', () => !existsSync(`${dir}/member-2/damaged`));
-    await new ClusterAdmin({ members }).transferLeadership(2);
+    await lead(2);
     assert.equal(await count(), 3);
   });
 });
