@@ -41,6 +41,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   skip: 'timeout force credentials',
   backup: 'to file every follow keep releases key metrics credentials',
   restore: 'to members until timeline before-migration yes check service timeout key',
+  repair: 'dir yes credentials',
   recover: 'to confirm members',
   standby: 'dir service address credentials',
   up: 'rollback yes no-compare target',
@@ -56,7 +57,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 
 const WITH_TARGET =
-  /^(call|deploy|releases|rollback|export|import|effects|members|skip|backup|restore|standby|rollout|gateway|cluster-tool|state|history|what-if|top|explain|doctor|console|metrics)$/;
+  /^(call|deploy|releases|rollback|export|import|effects|members|skip|backup|restore|repair|standby|rollout|gateway|cluster-tool|state|history|what-if|top|explain|doctor|console|metrics)$/;
 
 /** The commands whose summary says everything. */
 const WITHOUT_DETAILS =

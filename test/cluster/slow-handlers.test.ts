@@ -97,7 +97,8 @@ describe('Callbacks of a service', () => {
 
   it('are reported again when they took twice as long, or after a minute, two minutes and so on', () => {
     const service = new SlowService();
-    service.handle(['150', '200', '290', '301']);
+    // A measurement can be up to 1 ms too long.
+    service.handle(['150', '200', '290', '303']);
     assert.deepEqual(
       service.warnings.map((text) => /took (\S+) s/.exec(text)![1]),
       ['0.15', '0.30'],

@@ -223,8 +223,8 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     let workCount = 0;
     if (this.checkForClockTick(nowNs)) {
       workCount += this.pollConsensusModule();
-      this.handlerTimes?.tick();
       this.comparison?.poll(nowNs);
+      this.handlerTimes?.tick();
     }
     this.reachedPosition = NULL_POSITION;
     const logCount = this.join === undefined ? this.pollLog(nowNs) : this.pollJoin(this.join);
