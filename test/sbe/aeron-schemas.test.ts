@@ -39,6 +39,7 @@ interface Fixture {
 
 /** Messages that upstream does not have and ignores. */
 const OURS: readonly string[] = [
+  'MemberSums',
   ...['SnapshotChecksums', 'MemberClock', 'LogPurged', 'TakeOver', 'PauseIngress', 'IngressPaused'],
   ...['ChangeRequest', 'ChangeResponse', 'MemberList', 'Hello', 'MembersEvent', 'StampCarrier'],
   ...['AcceptReads', 'ReadHeader', 'LeaderCheck', 'ReadsConfirmed'],
