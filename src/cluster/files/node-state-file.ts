@@ -136,10 +136,9 @@ export class NodeStateFile {
 
   /** The highest position that the member knew to be committed; 0 for none. */
   commitPosition(): number {
-    const [position, copy] = [COMMIT_POSITION_OFFSET, COMMIT_COPY_OFFSET].map((at) =>
-      Number(this.buffer.getBigInt64(at)),
-    );
-    return Math.max(0, copy === 0 ? position! : Math.min(position!, copy! - 1));
+    const position = numberAt(this.buffer, COMMIT_POSITION_OFFSET);
+    const copy = numberAt(this.buffer, COMMIT_COPY_OFFSET);
+    return Math.max(0, copy === 0 ? position : Math.min(position, copy - 1));
   }
 
   /** Does not wait for the device: the position survives the process, but a power cut may leave an earlier one. */
@@ -227,11 +226,17 @@ function findCandidateTerm(path: string, buffer: AtomicBuffer): number {
   throw invalid(path, 'failed to find NodeStateFooter entry');
 }
 
+/** Unlike `getInt64`, this rounds a damaged value instead of throwing. It allocates nothing, because each commit calls it. */
+function numberAt(buffer: AtomicBuffer, offset: number): number {
+  return buffer.getInt32(offset + 4) * 2 ** 32 + (buffer.getInt32(offset) >>> 0);
+}
+
 /** A term that is far too high would spread to the others, or keep this member out for good. */
 function checkTerms(path: string, buffer: AtomicBuffer, offset: number): void {
-  const [term, copy] = [offset + CANDIDATE_TERM_ID_OFFSET, COPY_OFFSET].map((at) => Number(buffer.getBigInt64(at)));
-  if (!Number.isSafeInteger(term) || (copy !== 0 && Math.abs(term! - copy!) > MAX_TERM_DIFFERENCE)) {
-    throw invalid(path, `it has term ${term}, and its copy has ${copy! - 1}`);
+  const term = numberAt(buffer, offset + CANDIDATE_TERM_ID_OFFSET);
+  const copy = numberAt(buffer, COPY_OFFSET);
+  if (!Number.isSafeInteger(term) || (copy !== 0 && Math.abs(term - copy) > MAX_TERM_DIFFERENCE)) {
+    throw invalid(path, `it has term ${term}, and its copy has ${copy - 1}`);
   }
 }
 
