@@ -153,9 +153,9 @@ describe('a member that cannot read its files', () => {
     await start(0, 1);
     assert.equal(await count(), 2);
     await start(2);
-    assert(existsSync(`${dir}/member-2/damaged/archive`));
+    assert(existsSync(`${dir}/member-2/.auto-repair/archive`));
     await untilHealthy();
-    await until('the old files are deleted', () => !existsSync(`${dir}/member-2/damaged`));
+    await until('the old files are deleted', () => !existsSync(`${dir}/member-2/.auto-repair`));
     await lead(2);
     assert.equal(await count(), 3);
   });

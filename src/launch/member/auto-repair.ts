@@ -14,7 +14,7 @@ const CHECK_INTERVAL_MS: number = 5000;
 
 /**
  * Does what `aeron repair` does, for a member that cannot read its files, if the leader has all that it has committed. The old data
- * stays in the folder `damaged` until the copy is complete. A process repairs once, so that a failing disk is noticed.
+ * stays in the folder `.auto-repair` until the copy is complete. A process repairs once, so that a failing disk is noticed.
  */
 export class AutoRepair {
   readonly #directory: MemberDirectory;
@@ -28,7 +28,7 @@ export class AutoRepair {
     this.#directory = directory;
     this.#options = options;
     this.#platform = platform;
-    this.#aside = `${directory.root}/damaged`;
+    this.#aside = `${directory.root}/.auto-repair`;
     this.#deleteLater();
   }
 
