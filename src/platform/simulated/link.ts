@@ -26,10 +26,14 @@ export interface LinkFaults {
   readonly bandwidth: number;
   /** Maximum number of bytes that wait because of the bandwidth. Further datagrams are lost. */
   readonly queueLength: number;
+  /** Whether the bandwidth is that of a policer: nothing waits, and `queueLength` is the longest burst that passes. */
+  readonly isPoliced?: boolean;
   /** Whether all datagrams in this direction are lost. */
   readonly isDown: boolean;
   /** Datagrams to these ports are lost, as behind a firewall. */
   readonly blockedPorts?: readonly number[];
+  /** Longer packets, including IP and UDP headers, are lost, as in a tunnel that drops fragments; 0 for no limit. */
+  readonly mtu?: number;
 }
 
 export const CLEAN_LINK: LinkFaults = {
@@ -109,8 +113,8 @@ export class Link {
 
   /** @param port the destination */
   transmit(nowNs: number, length: number, port = 0): Fate {
-    const { blockedPorts, isDown, loss, duplicate, reorder, reorderDelayNs, latencyNs } = this.#faults;
-    if (isDown || blockedPorts?.includes(port) === true) {
+    const { blockedPorts, isDown, mtu, loss, duplicate, reorder, reorderDelayNs, latencyNs } = this.#faults;
+    if (isDown || blockedPorts?.includes(port) === true || length + HEADER_LENGTH > (mtu || Infinity)) {
       return DOWN;
     }
     const departureNs = this.#depart(nowNs, length + HEADER_LENGTH);
@@ -145,7 +149,7 @@ export class Link {
       return undefined;
     }
     this.#busyUntilNs = startNs + Math.ceil((length * 1e9) / bandwidth);
-    return this.#busyUntilNs;
+    return this.#faults.isPoliced ? nowNs : this.#busyUntilNs;
   }
 
   #jitter(): number {
