@@ -23,6 +23,7 @@ import type { DriverContext } from './driver-context.ts';
 import type { DriverOptions } from './driver-options.ts';
 import type { DriverMemory } from './logs/driver-memory.ts';
 import { LogFactory } from './logs/log-factory.ts';
+import { MAX_PIECE_LENGTH } from './media/datagram-pieces.ts';
 import { ReadableSockets } from './media/readable-sockets.ts';
 import { TransportSecurity } from './media/transport-security.ts';
 import { parsePortRange, WildcardPortManager } from './media/wildcard-port-manager.ts';
@@ -96,6 +97,9 @@ export class DriverRuntime {
     const { credentials } = options;
     const warned = new Set<string>();
     let skipRequests: AtomicCounter | undefined;
+    if (options.mtuLength < MAX_PIECE_LENGTH) {
+      countersManager.newCounter('Lowered MTU', AeronCounters.LOWERED_MTU_TYPE_ID).setRelease(options.mtuLength);
+    }
     this.context = {
       ...options,
       ...system,

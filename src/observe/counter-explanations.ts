@@ -197,6 +197,8 @@ const BY_TYPE: Readonly<Record<number, string>> = {
   [DAMAGED_RECORDING_TYPE_ID]:
     'Exists if the archive has found that the recording in the label has changed on the disk.',
   [Type.SKIP_REQUESTS_TYPE_ID]: 'Requests of `aeron skip` that the driver has received.',
+  [Type.LOWERED_MTU_TYPE_ID]:
+    'The `mtuLength` of the driver. It sends frames of up to 1408 bytes in pieces of this length.',
   [Type.TRANSPORT_SECURITY_TYPE_ID]:
     'Unencrypted datagrams that the driver has accepted while its credentials allowed plain text.',
   [Type.CLUSTER_SESSION_TYPE_ID]: 'A client of the cluster; the value is the id of its session.',

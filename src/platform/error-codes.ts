@@ -582,6 +582,10 @@ export const ERROR_CODES = {
     'A follower cannot subscribe to the log of the leader.',
     'Check the log endpoint of the member in `clusterMembers`, and that its port is free.',
   ],
+  LONG_PACKETS_LOST: [
+    'Short datagrams reach a peer, and long ones do not. The driver sends those in pieces if the peer can join them.',
+    'Set `aeron.mtu.length` to the value in the message, on both sides.',
+  ],
   LOST_RECORDING_LOG: [
     'The file `recording.log` of a member is missing or empty, and its archive does not have all the data needed to recreate it.',
     'If the other members can elect a leader, run `aeron repair` for this one. Otherwise restore all members from one backup.',

@@ -76,6 +76,7 @@ export * as ErrorFlyweight from './frames/error-flyweight.ts';
 export { describeRefusal, FrameRefusal, validateFrame } from './frames/frame-validation.ts';
 export * as HeaderFlyweight from './frames/header-flyweight.ts';
 export * as NakFlyweight from './frames/nak-flyweight.ts';
+export * as PieceFlyweight from './frames/piece-flyweight.ts';
 export * as ResolutionEntryFlyweight from './frames/resolution-entry-flyweight.ts';
 export * as ResponseSetupFlyweight from './frames/response-setup-flyweight.ts';
 export * as RttMeasurementFlyweight from './frames/rtt-measurement-flyweight.ts';
@@ -103,7 +104,7 @@ export {
 } from './security/credentials.ts';
 export { asciiOf, containsKey } from './security/key-text.ts';
 export { Keyring, toHex } from './security/keyring.ts';
-export { isSealed, PacketCipher } from './security/packets.ts';
+export { isSealed, OVERHEAD as ENCRYPTION_OVERHEAD, PacketCipher } from './security/packets.ts';
 export { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
 export {
   isDriverSecured,

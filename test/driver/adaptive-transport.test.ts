@@ -72,6 +72,35 @@ describe('adaptive congestion control', () => {
     above(bulk.rate, 1.5, 'MB/s');
   });
 
+  for (const [latencyMs, streams, cost] of [
+    [15, 1, 1.5],
+    [15, 3, 2],
+    [0.1, 1, 3],
+  ] as const) {
+    it(`slows ${streams} stream(s) to the rate of a policer, ${latencyMs} ms away`, () => {
+      const link = new LongLink({ latencyNs: latencyMs * MS, bandwidth: MB / 4, queueLength: 16_000, isPoliced: true });
+      const all = Array.from({ length: streams }, () => link.stream({ term: '1m' })[0]!);
+      link.run(3);
+      below(link.run(3).cost, cost, 'bytes per byte');
+      above(
+        all.reduce((sum, { rate }) => sum + rate, 0),
+        0.2,
+        'MB/s',
+      );
+    });
+  }
+
+  it('leaves most of a bottleneck to the stream that a copy joins', () => {
+    const link = new LongLink({ bandwidth: 2 * MB, queueLength: 60_000 });
+    const [live] = link.stream({ term: '1m' });
+    link.run(2);
+    const [copy] = link.stream({ params: '|alias=copy', term: '1m' });
+    link.run(2);
+    link.run(3);
+    above(live!.rate, 2 * copy!.rate, 'MB/s');
+    above(copy!.rate, 0.1, 'MB/s of the copy');
+  });
+
   it('shares a deep buffer between copies, and keeps its queue short for a live stream', () => {
     const link = new LongLink({ bandwidth: 2 * MB, queueLength: 8 * MB });
     const copies = [...link.stream(), ...link.stream(), ...link.stream()];

@@ -164,6 +164,23 @@ export class Hosts {
     return wire;
   }
 
+  /** Limits all that a machine receives. Up to `queueLength` bytes wait. */
+  shape(host: Host, bytesPerSecond: number, queueLength: number): void {
+    const limits = ['rate', `${bytesPerSecond}bps`, 'burst', '3100', 'limit', `${queueLength}`];
+    tc('-n', this.#hub, 'qdisc', 'add', 'dev', this.#ports.get(host)!, 'root', 'tbf', ...limits);
+  }
+
+  /** Like `shape`, but nothing waits, and a burst of `burstLength` bytes passes. */
+  police(host: Host, bytesPerSecond: number, burstLength: number): void {
+    const rules = [
+      'add table ip policer',
+      'add chain ip policer police { type filter hook input priority 0; }',
+      // The bucket of nftables holds a second more than that.
+      `add rule ip policer police limit rate over ${bytesPerSecond} bytes/second burst ${burstLength} bytes drop`,
+    ];
+    ip('netns', 'exec', host.namespace, 'nft', rules.join('; '));
+  }
+
   /** Adds the device on which redirected frames return to the bridge. */
   #addReturn(device: string): void {
     ip('-n', this.#hub, 'link', 'set', device, 'master', BRIDGE);
@@ -261,6 +278,12 @@ export class Host {
   /** Sets the length of the longest packet that the machine sends. */
   setMtu(mtu: number): void {
     ip('-n', this.#namespace, 'link', 'set', 'eth0', 'mtu', String(mtu));
+  }
+
+  /** From now on, the machine drops IP fragments, because it has no memory for them. */
+  dropFragments(): void {
+    const limits = ['low', 'high'].map((limit) => `net.ipv4.ipfrag_${limit}_thresh=0`);
+    ip('netns', 'exec', this.#namespace, 'sysctl', '-qw', ...limits);
   }
 
   /** What this machine sends to `address` takes the way over `router`, which passes on packets of at most `mtu` bytes. */

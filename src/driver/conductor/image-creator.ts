@@ -17,7 +17,7 @@ import {
 } from '../counters/stream-counters.ts';
 import { initialiseImageLog } from '../logs/log-initialiser.ts';
 import type { RawLog } from '../logs/raw-log.ts';
-import { isAdaptiveChannel } from '../media/adaptive-channel.ts';
+import { isAdaptiveChannel, isCopyChannel } from '../media/adaptive-channel.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { ImageRequest } from '../receiver/data-packet-dispatcher.ts';
 import {
@@ -211,6 +211,7 @@ export class ImageCreator {
             first.params.isReliable &&
             !request.sourceAddress.isLoopback &&
             !request.controlAddress.isMulticast,
+          yields: isCopyChannel(first.channel),
           termLength: request.termLength,
           mtuLength: request.mtuLength,
           windowLength: udpChannel.receiverWindowLengthOrDefault(ctx.initialWindowLength),

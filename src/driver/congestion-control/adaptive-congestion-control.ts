@@ -10,11 +10,14 @@ const SHORTEST_ROUND_NS = 10 * MILLISECOND_NS;
 const MEASUREMENTS_PER_ROUND = 4;
 /** In a local network, measurements only have to notice that the route has changed. */
 const LOCAL_MEASUREMENT_INTERVAL_NS = 250 * MILLISECOND_NS;
+/** A round in which this part of the bytes and so many datagrams are lost shows a policer, or a buffer too short for any queue. */
+const HEAVY_LOSS = 0.4;
+const HEAVY_LOSS_PACKETS = 3;
 /** A path counts as lossy for this long after a loss. */
 export const LOSS_MEMORY_NS: number = 30 * SECOND_NS;
 
 /**
- * A receiver window that follows the path. In a local network it is constant. For a distant sender, data that has arrived
+ * A receiver window that follows the path. In a local network it is constant, except after heavy loss. Otherwise, data that has arrived
  * does not count against the congestion window, whether it waits behind a gap or for a subscriber:
  *
  *     consumed         rebuilt   gap       hwm
@@ -45,17 +48,38 @@ export class AdaptiveCongestionControl implements CongestionControl {
   private roundStartNs: number = Number.NEGATIVE_INFINITY;
   private roundStartPosition: number = 0;
   private roundLostLength: number = 0;
+  private roundLostAgainLength: number = 0;
+  /** Whether the path has had heavy loss, from which its window has yet to recover. */
+  private isThrottled: boolean = false;
   private roundFirstReplyNs: number = Number.POSITIVE_INFINITY;
   private roundRttNs: number = Number.POSITIVE_INFINITY;
 
-  /** @param initialLength at most half a term */
-  constructor(initialLength: number, termLength: number, mtuLength: number) {
+  /**
+   * @param initialLength at most half a term
+   * @param yields whether the stream is a copy, which leaves a bottleneck to the others
+   */
+  constructor(initialLength: number, termLength: number, mtuLength: number, yields: boolean = false) {
     this.initialLength = initialLength;
     this.mtuLength = mtuLength;
     this.maxLength = Math.max(initialLength, Math.min(termLength >> 1, MAX_WINDOW_LENGTH));
-    this.window = new CongestionWindow(this.roundTrip, initialLength, this.maxLength, mtuLength);
+    this.window = new CongestionWindow(this.roundTrip, initialLength, this.maxLength, mtuLength, yields);
     this.peakLength = initialLength;
     this.offeredLength = this.window.length;
+  }
+
+  /** Whether the window is `initialLength`, whatever arrives. */
+  get isFixed(): boolean {
+    return this.roundTrip.isMeasured && !this.roundTrip.isDistant && !this.isThrottled;
+  }
+
+  /** The bytes that may be requested again at a time. */
+  get repairLength(): number {
+    return this.isFixed ? this.initialLength : this.window.length;
+  }
+
+  /** On a short path, even the smallest window for each round trip can exceed what a policer passes. */
+  get repairTimeoutNs(): number {
+    return Math.max(this.roundTrip.timeoutNs, this.isThrottled ? SHORTEST_ROUND_NS : 0);
   }
 
   initialWindowLength(): number {
@@ -72,10 +96,9 @@ export class AdaptiveCongestionControl implements CongestionControl {
   }
 
   onRttMeasurementSent(nowNs: number): void {
-    const { isMeasured, isDistant } = this.roundTrip;
+    const isCalm = this.isFixed && this.roundLostLength + this.roundLostAgainLength === 0;
     this.nextMeasurementPosition = this.hwmPosition + this.stepLength;
-    this.nextMeasurementNs =
-      nowNs + (isMeasured && !isDistant ? LOCAL_MEASUREMENT_INTERVAL_NS : this.roundNs / MEASUREMENTS_PER_ROUND);
+    this.nextMeasurementNs = nowNs + (isCalm ? LOCAL_MEASUREMENT_INTERVAL_NS : this.roundNs / MEASUREMENTS_PER_ROUND);
   }
 
   onRttMeasurement(nowNs: number, rttNs: number): void {
@@ -89,8 +112,13 @@ export class AdaptiveCongestionControl implements CongestionControl {
     }
   }
 
-  /** @param lostLength the bytes that are requested for the first time */
-  onNak(nowNs: number, lostLength: number): void {
+  /**
+   * @param lostLength the bytes that are requested for the first time
+   * @param lostAgainLength those whose repair is overdue
+   */
+  onNak(nowNs: number, lostLength: number, lostAgainLength: number = 0): void {
+    this.nextMeasurementNs = Math.min(this.nextMeasurementNs, nowNs + this.roundNs / MEASUREMENTS_PER_ROUND);
+    this.roundLostAgainLength += lostAgainLength;
     this.roundLostLength += lostLength;
     this.lossyUntilNs = nowNs + LOSS_MEMORY_NS;
     this.nextMeasurementPosition = 0;
@@ -104,7 +132,7 @@ export class AdaptiveCongestionControl implements CongestionControl {
   onTrackRebuild(_nowNs: number, consumedPosition: number, lastSmPosition: number, hwmPosition: number): number {
     this.window.onData(Math.max(0, hwmPosition - Math.max(this.hwmPosition, lastSmPosition)));
     this.hwmPosition = hwmPosition;
-    if ((this.roundTrip.isMeasured && !this.roundTrip.isDistant) || !this.mayGrow) {
+    if (this.isFixed || !this.mayGrow) {
       this.offeredLength = this.initialLength;
       return this.initialLength;
     }
@@ -131,12 +159,18 @@ export class AdaptiveCongestionControl implements CongestionControl {
 
   private endRound(nowNs: number): void {
     const { roundTrip, window } = this;
-    if (roundTrip.isDistant) {
-      const share = roundTrip.smoothedNs / (nowNs - this.roundStartNs);
-      const sentLength = this.hwmPosition - this.roundStartPosition;
+    const sentLength = this.hwmPosition - this.roundStartPosition;
+    const lostLength = this.roundLostLength + this.roundLostAgainLength;
+    if (lostLength > Math.max(HEAVY_LOSS * (sentLength + lostLength), HEAVY_LOSS_PACKETS * this.mtuLength)) {
+      window.onHeavyLoss();
+      this.isThrottled = true;
+    } else if (!this.isFixed) {
+      const share = (roundTrip.isDistant ? roundTrip.smoothedNs : this.roundNs) / (nowNs - this.roundStartNs);
       window.onRound(sentLength * share, this.roundLostLength * share, this.roundRttNs);
       this.peakLength = Math.max(this.peakLength, window.length);
+      this.isThrottled &&= window.length < this.initialLength;
     }
+    this.roundLostAgainLength = 0;
     this.roundStartNs = nowNs;
     this.roundStartPosition = this.hwmPosition;
     this.roundLostLength = 0;

@@ -14,6 +14,8 @@ export interface CongestionControlParams {
   readonly defaults: CubicOptions & { readonly congestionControlSupplier: string };
   /** Whether the image adapts to its path, whatever `name` and `defaults` say. */
   readonly isAdaptive?: boolean;
+  /** Whether an adaptive image leaves a bottleneck to other streams. */
+  readonly yields?: boolean;
   readonly termLength: number;
   readonly mtuLength: number;
   /** The channel's `rcv-wnd`, or the driver's `aeron.rcv.initial.window.length`. */
@@ -36,7 +38,7 @@ export function newCongestionControl(params: CongestionControlParams): Congestio
   checkCongestionControl(name);
   const maxWindowLength = maxWindowLengthOf(params);
   if (params.isAdaptive === true) {
-    return new AdaptiveCongestionControl(maxWindowLength, params.termLength, mtuLength);
+    return new AdaptiveCongestionControl(maxWindowLength, params.termLength, mtuLength, params.yields);
   }
   if ((name ?? defaultName(defaults.congestionControlSupplier)) === 'static') {
     return new StaticWindowCongestionControl(maxWindowLength);

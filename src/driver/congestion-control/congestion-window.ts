@@ -1,7 +1,10 @@
 import { MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { RoundTrip } from './round-trip.ts';
 
-const MIN_PACKETS = 8;
+/** `kMinimumWindow` of RFC 9002. */
+const MIN_PACKETS = 2;
+/** Delay alone leaves a stream this many, unless it is a copy: a later stream takes the queue for a part of the path. */
+const DELAYED_PACKETS = 8;
 /** These are sent before anything is known about the path. */
 const FIRST_PACKETS = 12;
 /** Each round adds this many packets, times the square root of the packets in the window. */
@@ -16,6 +19,8 @@ const MAX_QUEUE_NS = 40 * MILLISECOND_NS;
 const JITTER_MULTIPLE = 3;
 /** The part of the path's capacity that is used after a queue was found, so that it drains completely. */
 const DRAIN = 0.9;
+/** A copy has this part of the growth and of the tolerated delay, so it gives way first. */
+const COPY_WEIGHT = 0.25;
 /** A delay is lasting when this many reductions in a row have not removed it. */
 const LASTING_REDUCTIONS = 4;
 
@@ -37,8 +42,10 @@ export class CongestionWindow {
   private readonly roundTrip: RoundTrip;
   private readonly initialLength: number;
   private readonly minLength: number;
+  private readonly delayedLength: number;
   private readonly maxLength: number;
   private readonly mtuLength: number;
+  private readonly yields: boolean;
   private isStarting: boolean = true;
   private calmRounds: number = MAX_CALM_ROUNDS;
   /** Whether the next round still shows the effects of the window before a reduction. */
@@ -47,11 +54,19 @@ export class CongestionWindow {
   private reductions: number = 0;
   private reducedRttNs: number = 0;
 
-  constructor(roundTrip: RoundTrip, initialLength: number, maxLength: number, mtuLength: number) {
+  constructor(
+    roundTrip: RoundTrip,
+    initialLength: number,
+    maxLength: number,
+    mtuLength: number,
+    yields: boolean = false,
+  ) {
+    this.yields = yields;
     this.roundTrip = roundTrip;
     this.length = Math.min(initialLength, FIRST_PACKETS * mtuLength);
     this.initialLength = initialLength;
     this.minLength = Math.min(initialLength, MIN_PACKETS * mtuLength);
+    this.delayedLength = yields ? this.minLength : Math.min(initialLength, DELAYED_PACKETS * mtuLength);
     this.maxLength = maxLength;
     this.mtuLength = mtuLength;
   }
@@ -77,15 +92,16 @@ export class CongestionWindow {
     const { length } = this;
     const baseRttNs = this.roundTrip.baseNs;
     const queueNs = rttNs - baseRttNs - JITTER_MULTIPLE * this.roundTrip.jitterNs;
-    if (queueNs > Math.min(Math.max(baseRttNs / 2, MIN_QUEUE_NS), MAX_QUEUE_NS)) {
-      this.onDelay(rttNs, lostLength > 0 || queueNs > MAX_QUEUE_NS);
+    const weight = this.yields ? COPY_WEIGHT : 1;
+    if (queueNs > Math.max(weight * Math.min(baseRttNs / 2, MAX_QUEUE_NS), MIN_QUEUE_NS)) {
+      this.onDelay(rttNs, this.yields || lostLength > 0 || queueNs > MAX_QUEUE_NS);
       return;
     }
     this.reductions = 0;
     if (this.isStarting && lostLength === 0) {
       return;
     }
-    const step = GROWTH * Math.sqrt(length * this.mtuLength);
+    const step = weight * GROWTH * Math.sqrt(length * this.mtuLength);
     this.calmRounds = lostLength > step ? 0 : Math.min(this.calmRounds + 1, MAX_CALM_ROUNDS);
     const isWanted = sentLength >= length / 2 || length < this.initialLength;
     const isClear = queueNs < Math.max(baseRttNs / 8, MIN_QUEUE_NS / 2);
@@ -95,11 +111,20 @@ export class CongestionWindow {
     );
   }
 
+  /** Called instead of `onRound` when so much was lost that chance is an unlikely cause. */
+  onHeavyLoss(): void {
+    this.resize(this.length / 2);
+    this.calmRounds = 0;
+    this.isStarting = false;
+    this.isDraining = false;
+  }
+
   private onDelay(rttNs: number, isSevere: boolean): void {
     const { length, roundTrip } = this;
-    this.reducedRttNs = ++this.reductions <= 2 || length > this.minLength ? rttNs : Math.min(this.reducedRttNs, rttNs);
+    this.reducedRttNs =
+      ++this.reductions <= 2 || length > this.delayedLength ? rttNs : Math.min(this.reducedRttNs, rttNs);
     const isLasting = this.reductions > LASTING_REDUCTIONS;
-    if (isLasting && length === this.minLength) {
+    if (isLasting && length <= this.delayedLength) {
       // This stream is not the cause: the route is longer, or other traffic keeps the queue full. If the base rose
       // without this proof, streams would take each other's queue for the path, and add to it without end.
       roundTrip.baseNs = this.reducedRttNs;
@@ -108,8 +133,8 @@ export class CongestionWindow {
       return;
     }
     // A short delay without loss often comes from a busy process.
-    const floor = (isSevere && this.reductions > 1) || isLasting ? 0 : Math.min(length, this.initialLength);
-    this.resize(Math.max(floor, (length * DRAIN * roundTrip.baseNs) / rttNs));
+    const floor = (isSevere && this.reductions > 1) || isLasting ? this.delayedLength : this.initialLength;
+    this.resize(Math.max(Math.min(length, floor), (length * DRAIN * roundTrip.baseNs) / rttNs));
     this.calmRounds = 0;
     this.isStarting &&= !isSevere;
     this.isDraining = true;

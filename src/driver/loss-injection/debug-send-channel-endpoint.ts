@@ -2,6 +2,7 @@ import { AtomicBuffer } from '../../agrona/internal.ts';
 import type { Memory, SocketAddress } from '../../platform/mod.ts';
 import type { DriverContext } from '../driver-context.ts';
 import { DatagramBatch } from '../media/datagram-batch.ts';
+import type { DestinationSender } from '../media/multi-snd-destination.ts';
 import { SendChannelEndpoint, type SendChannelEndpointCounters } from '../media/send-channel-endpoint.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import type { LossGenerator } from './loss-generator.ts';
@@ -35,13 +36,13 @@ export class DebugSendChannelEndpoint extends SendChannelEndpoint {
     this.#lossGenerators = lossGenerators;
   }
 
-  override send(batch: DatagramBatch, to?: SocketAddress): number {
+  override send(batch: DatagramBatch, to?: SocketAddress, via?: DestinationSender): number {
     const { data } = this.#lossGenerators;
     if (data === undefined) {
-      return super.send(batch, to);
+      return super.send(batch, to, via);
     }
     const survivors = this.#dropSome(batch, data, to);
-    const sent = survivors.count === 0 ? 0 : super.send(survivors, to);
+    const sent = survivors.count === 0 ? 0 : super.send(survivors, to, via);
     return sent === survivors.count ? batch.count : this.#survivorIndexes[sent]!;
   }
 

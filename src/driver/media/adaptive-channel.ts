@@ -13,3 +13,8 @@ export function isAdaptiveChannel({ adaptiveCongestionControl }: DriverContext, 
     TUNING_PARAMS.every((name) => udpChannel.channelUri.get(name) === undefined)
   );
 }
+
+/** Whether a subscription receives a copy of stored data. Its alias says so, because Java's drivers accept any alias. */
+export function isCopyChannel(channel: string): boolean {
+  return /[?|]alias=(backup|copy)(\||$)/.test(channel);
+}

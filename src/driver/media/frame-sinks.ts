@@ -38,7 +38,7 @@ export interface ControlFrameSink {
   onSetupRequest(buffer: AtomicBuffer, offset: number, source: SocketAddress): void;
   /** Processes a NAK whose offset and length are possible in a term of this stream. */
   onNak(buffer: AtomicBuffer, offset: number, source: SocketAddress): void;
-  onRttMeasurement(buffer: AtomicBuffer, offset: number): void;
+  onRttMeasurement(buffer: AtomicBuffer, offset: number, source: SocketAddress): void;
   /** @param destinationRegistrationId the destination from which the frame came, or -1 when it is unknown. */
   onError(buffer: AtomicBuffer, offset: number, source: SocketAddress, destinationRegistrationId: number): void;
   onResponseSetup(buffer: AtomicBuffer, offset: number): void;

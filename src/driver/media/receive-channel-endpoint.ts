@@ -9,6 +9,7 @@ import {
   LocalSocketAddressStatus,
   LogBufferDescriptor,
   NakFlyweight,
+  PieceFlyweight,
   ResponseSetupFlyweight,
   RttMeasurementFlyweight,
   SetupFlyweight,
@@ -16,6 +17,7 @@ import {
   SystemCounterDescriptor,
 } from '../../protocol/internal.ts';
 import type { DriverContext } from '../driver-context.ts';
+import { DatagramJoiner } from './datagram-pieces.ts';
 import { EndpointReferences } from './endpoint-references.ts';
 import type { Feedback } from './feedback.ts';
 import { logNak } from './frame-events.ts';
@@ -90,6 +92,7 @@ export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedb
   /** The frame to be sent, from offset 0. */
   protected readonly feedback: AtomicBuffer;
   private readonly shortSends: AtomicCounter;
+  private joiner: DatagramJoiner | undefined = undefined;
   private readonly possibleTtlAsymmetry: AtomicCounter;
   private readonly errorFramesSent: AtomicCounter;
   private readonly multiRcvDestination: MultiRcvDestination | undefined;
@@ -256,6 +259,24 @@ export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedb
    * meant for a receiver go to the responders.
    */
   onFrame(buffer: AtomicBuffer, offset: number, length: number, source: SocketAddress, transportIndex: number): void {
+    if (!PieceFlyweight.isPiece(buffer, offset, length)) {
+      this.onDatagram(buffer, offset, length, source, transportIndex);
+      return;
+    }
+    this.joiner ??= new DatagramJoiner();
+    const whole = this.joiner.add(buffer, offset, length, source, this.framePeer);
+    if (whole !== undefined) {
+      this.onDatagram(whole, 0, PieceFlyweight.totalLength(buffer, offset), source, transportIndex);
+    }
+  }
+
+  private onDatagram(
+    buffer: AtomicBuffer,
+    offset: number,
+    length: number,
+    source: SocketAddress,
+    transportIndex: number,
+  ): void {
     if (!this.isValidFrame(buffer, offset, length, source)) {
       return;
     }
@@ -371,7 +392,7 @@ export class ReceiveChannelEndpoint extends UdpChannelTransport implements Feedb
     RttMeasurementFlyweight.encode(
       this.feedback,
       FEEDBACK_OFFSET,
-      0,
+      HeaderFlyweight.flags(measurement, offset) & RttMeasurementFlyweight.PROBE_FLAG,
       RttMeasurementFlyweight.sessionId(measurement, offset),
       RttMeasurementFlyweight.streamId(measurement, offset),
       RttMeasurementFlyweight.echoTimestampNs(measurement, offset),

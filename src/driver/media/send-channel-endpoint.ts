@@ -19,6 +19,7 @@ import { logNak } from './frame-events.ts';
 import type { ControlFrameSink } from './frame-sinks.ts';
 import {
   DESTINATION_TIMEOUT_NS,
+  type DestinationSender,
   DynamicSndMultiDestination,
   ManualSndMultiDestination,
   type MultiSndDestination,
@@ -193,11 +194,15 @@ export class SendChannelEndpoint extends UdpChannelTransport {
    * Sends a batch of datagrams of one publication to the address or the destinations of the channel, or to `to` when
    * the channel has none. Returns the number of datagrams, counted from the first, that were sent to every destination.
    */
-  send(batch: DatagramBatch, to: SocketAddress | undefined = this.connectAddress): number {
+  send(
+    batch: DatagramBatch,
+    to: SocketAddress | undefined = this.connectAddress,
+    via: DestinationSender = this,
+  ): number {
     if (this.multiSndDestination !== undefined) {
-      return this.multiSndDestination.send(batch, this);
+      return this.multiSndDestination.send(batch, via);
     }
-    return to === undefined ? 0 : this.sendBatchTo(batch, to);
+    return to === undefined ? 0 : via.sendBatchTo(batch, to, 0);
   }
 
   /**
@@ -287,11 +292,11 @@ export class SendChannelEndpoint extends UdpChannelTransport {
     publication.onNak(buffer, offset, source);
   }
 
-  protected onRttMeasurement(buffer: AtomicBuffer, offset: number, _source: SocketAddress): void {
+  protected onRttMeasurement(buffer: AtomicBuffer, offset: number, source: SocketAddress): void {
     this.findPublication(
       RttMeasurementFlyweight.streamId(buffer, offset),
       RttMeasurementFlyweight.sessionId(buffer, offset),
-    )?.onRttMeasurement(buffer, offset);
+    )?.onRttMeasurement(buffer, offset, source);
   }
 
   private onError(buffer: AtomicBuffer, offset: number, source: SocketAddress): void {
@@ -333,6 +338,11 @@ export class SendChannelEndpoint extends UdpChannelTransport {
   /** Returns the destination from which feedback has come; undefined when its source is not the address of any. */
   destinationAt(source: SocketAddress): SocketAddress | undefined {
     return this.multiSndDestination?.addressOf(source);
+  }
+
+  /** Like `destinationAt`, but also for a channel with one unicast destination. */
+  receiverAt(source: SocketAddress): SocketAddress | undefined {
+    return this.isMulticast ? undefined : (this.connectAddress ?? this.destinationAt(source));
   }
 
   /** Whether a destination was added with this 'host:port'. */

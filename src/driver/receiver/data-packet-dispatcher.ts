@@ -254,7 +254,9 @@ export class DataPacketDispatcher implements DataFrameSink {
     if ((HeaderFlyweight.flags(buffer, offset) & RttMeasurementFlyweight.REPLY_FLAG) !== 0) {
       const controlAddress = this.channelEndpoint.controlAddressFor(transportIndex, source);
       this.channelEndpoint.replyToRttMeasurement(transportIndex, controlAddress, buffer, offset);
-      image.onRttRequest();
+      if ((HeaderFlyweight.flags(buffer, offset) & RttMeasurementFlyweight.PROBE_FLAG) === 0) {
+        image.onRttRequest();
+      }
     } else {
       image.onRttMeasurement(buffer, offset, source);
     }

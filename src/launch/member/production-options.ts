@@ -53,7 +53,7 @@ export function productionOptions(
   hosted: HostedService,
 ): ClusterNodeOptions {
   const { member, join, fileSyncLevel = 1, credentials, authenticator, node = {} } = options;
-  const replicationChannel = `aeron:udp?endpoint=${address.host}:0`;
+  const replicationChannel = `aeron:udp?endpoint=${address.host}:0|alias=copy`;
   return {
     driver: withNetworkDefaults(
       {

@@ -26,6 +26,8 @@ const RECEIVER_ID_FIELD_OFFSET = 32;
 
 /** Set in a request, which asks for a reply. Not set in the reply. */
 export const REPLY_FLAG = 0x80;
+/** Set by aeron-ts in a request that is padded to probe a path. In the reply, it says that the receiver joins pieces. */
+export const PROBE_FLAG = 0x01;
 
 export function sessionId(buffer: AtomicBuffer, offset: number): number {
   return buffer.getInt32(offset + SESSION_ID_FIELD_OFFSET);

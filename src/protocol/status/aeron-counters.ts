@@ -91,3 +91,5 @@ export const CLUSTER_SESSION_TYPE_ID = 241;
 export const TRANSPORT_SECURITY_TYPE_ID = 1230;
 /** Not upstream's. A driver has it from the first request of `aeron skip` that its transport security, if any, lets through. */
 export const SKIP_REQUESTS_TYPE_ID = 1231;
+/** Not upstream's. A driver has it if its `mtuLength` is below the default, and its value is that length. */
+export const LOWERED_MTU_TYPE_ID = 1232;

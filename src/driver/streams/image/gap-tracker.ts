@@ -1,9 +1,13 @@
+import { MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { FrameDescriptor } from '../../../protocol/internal.ts';
 import type { AdaptiveCongestionControl } from '../../congestion-control/adaptive-congestion-control.ts';
 import type { ImageLog } from './image-log.ts';
 
 /** Further gaps are found when some of these are filled. */
 const MAX_GAPS = 256;
+/** A longer wait would add to the outage after a short cut of the link. */
+const MAX_BACKOFF_NS = 200 * MILLISECOND_NS;
+const MAX_TIMEOUTS = 8;
 
 /** Missing data within one term. Parts after its start may have arrived since it was last requested. */
 interface Gap {
@@ -12,11 +16,14 @@ interface Gap {
   readonly foundNs: number;
   /** The time of the last NAK, or of the last progress after it; undefined before the first NAK. */
   requestedNs: number | undefined;
+  /** The position up to which the last NAK has asked. */
+  requestedEnd: number;
 }
 
 /**
  * Tracks all gaps of an image, so that one round trip repairs them together. A gap is requested when reordering no longer
- * explains it, and again when the retransmission is overdue.
+ * explains it, and again when the retransmission is overdue. As in RFC 9002, repairs count against the congestion window (section
+ * 7), and the timeout doubles while none arrives (section 6.2.1).
  */
 export class GapTracker {
   /** The time at which `request` has to be called; Infinity without gaps. */
@@ -29,6 +36,8 @@ export class GapTracker {
   private scannedPosition: number = 0;
   /** How late datagrams have recently been that others had overtaken. */
   private reorderingNs: number = 0;
+  /** How often the first gap was requested again since a repair last arrived. */
+  private timeouts: number = 0;
 
   constructor(log: ImageLog, control: AdaptiveCongestionControl, onNak: GapTracker['onNak']) {
     this.log = log;
@@ -43,7 +52,7 @@ export class GapTracker {
     let start = this.skipFrames(Math.max(position, this.scannedPosition), hwm);
     while (start < hwm && gaps.length < MAX_GAPS) {
       const end = this.skipGap(start, hwm);
-      gaps.push({ start, end, foundNs: nowNs, requestedNs: undefined });
+      gaps.push({ start, end, foundNs: nowNs, requestedNs: undefined, requestedEnd: end });
       start = this.skipFrames(end, hwm);
     }
     this.scannedPosition = start;
@@ -61,25 +70,41 @@ export class GapTracker {
     const { gaps } = this;
     let count = 0;
     this.deadlineNs = Number.POSITIVE_INFINITY;
-    for (let i = 0; i < gaps.length; i++) {
+    let allowance = this.control.repairLength;
+    for (let i = 0; i < gaps.length && allowance > 0; i++) {
       const gap = gaps[i]!;
-      const room = limit - gap.start;
+      const room = Math.min(limit - gap.start, Math.max(allowance, this.control.mtuLength));
       const fits = room >= Math.min(gap.end - gap.start, this.control.mtuLength);
       if (fits && nowNs >= this.dueNs(gap) && this.frameLengthAt(gap.start) <= 0) {
         this.split(i);
         const isFirst = gap.requestedNs === undefined;
+        const isRepeated = !isFirst && !this.isAnswered(gap);
+        const length = Math.min(gap.end - gap.start, room);
+        this.timeouts = Math.min(this.timeouts + (isRepeated && i === 0 ? 1 : 0), MAX_TIMEOUTS);
         gap.requestedNs = nowNs;
-        this.control.onNak(nowNs, isFirst ? gap.end - gap.start : 0);
-        this.onNak(gap.start, Math.min(gap.end - gap.start, room), isFirst);
+        gap.requestedEnd = gap.start + length;
+        this.control.onNak(nowNs, isFirst ? gap.end - gap.start : 0, isRepeated ? length : 0);
+        this.onNak(gap.start, length, isFirst);
         count++;
       }
+      allowance -= gap.end - gap.start;
       this.deadlineNs = Math.min(this.deadlineNs, this.dueNs(gap));
     }
     return count;
   }
 
-  private dueNs({ foundNs, requestedNs }: Gap): number {
-    return this.reorderingNs + (requestedNs === undefined ? foundNs : requestedNs + this.control.roundTrip.timeoutNs);
+  private dueNs(gap: Gap): number {
+    if (gap.requestedNs === undefined || this.isAnswered(gap)) {
+      return this.reorderingNs + gap.foundNs;
+    }
+    const timeoutNs = this.control.repairTimeoutNs;
+    const waitNs = Math.max(timeoutNs, Math.min(timeoutNs * 2 ** this.timeouts, MAX_BACKOFF_NS));
+    return this.reorderingNs + gap.requestedNs + waitNs;
+  }
+
+  /** Whether all whole frames have arrived that a NAK for a part of the gap has asked for. */
+  private isAnswered({ end, requestedEnd, start }: Gap): boolean {
+    return requestedEnd < end && requestedEnd - start < this.control.mtuLength;
   }
 
   /** Removes what has arrived at the start of each gap. */
@@ -90,12 +115,13 @@ export class GapTracker {
     this.deadlineNs = Number.POSITIVE_INFINITY;
     for (const gap of gaps) {
       const start = this.skipFrames(Math.max(gap.start, position), gap.end);
+      if (start > gap.start && gap.requestedNs !== undefined) {
+        gap.requestedNs = nowNs;
+        this.timeouts = 0;
+      }
       if (start >= gap.end) {
         this.onFilled(nowNs - gap.foundNs);
         continue;
-      }
-      if (start > gap.start && gap.requestedNs !== undefined) {
-        gap.requestedNs = nowNs;
       }
       gap.start = start;
       gaps[count++] = gap;

@@ -174,9 +174,7 @@ export class PublicationImage implements Stream {
   }
 
   private get hasFixedWindow(): boolean {
-    return (
-      this.congestionControl instanceof StaticWindowCongestionControl || this.adaptive?.roundTrip.isDistant === false
-    );
+    return this.congestionControl instanceof StaticWindowCongestionControl || this.adaptive?.isFixed === true;
   }
 
   // ---- Called by the conductor ----

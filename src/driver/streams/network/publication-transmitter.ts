@@ -12,7 +12,9 @@ import {
 import type { PublicationParams } from '../../channel/publication-params.ts';
 import type { RawLog } from '../../logs/raw-log.ts';
 import { DatagramBatch } from '../../media/datagram-batch.ts';
+import type { DestinationSender } from '../../media/multi-snd-destination.ts';
 import type { SendChannelEndpoint } from '../../media/send-channel-endpoint.ts';
+import type { StreamPaths } from './stream-paths.ts';
 
 const SIZE_OF_LONG = 8;
 const FRAME_BUFFER_LENGTH = 64;
@@ -63,6 +65,8 @@ export interface PublicationTransmitterOptions {
 export class PublicationTransmitter {
   /** Whether the last call sent nothing because the next frame did not fit into the window. */
   isWindowTooShort = false;
+  /** With it, the log passes through that on its way to the endpoint. */
+  paths: StreamPaths | undefined = undefined;
   private readonly params: PublicationParams;
   private readonly streamId: number;
   private readonly channelEndpoint: SendChannelEndpoint;
@@ -98,6 +102,14 @@ export class PublicationTransmitter {
     }
   }
 
+  /** Returns the unicast destination from which feedback has come; undefined if there is none. */
+  receiverAt(source: SocketAddress): SocketAddress | undefined {
+    if (!this.params.isResponse) {
+      return this.channelEndpoint.receiverAt(source);
+    }
+    return this.responseAddress?.equals(source) ? this.responseAddress : undefined;
+  }
+
   /**
    * Sends one batch of the log, starting at `position`: whole frames of one term, in datagrams of at most the MTU, and
    * no more than `window` bytes in all. Returns the number of bytes of the stream that were sent, including padding; 0
@@ -112,7 +124,8 @@ export class PublicationTransmitter {
     if (batch.count === 0) {
       return 0;
     }
-    const sent = to === undefined ? this.sendBatch(batch) : this.channelEndpoint.sendBatchTo(batch, to);
+    const via = this.paths ?? this.channelEndpoint;
+    const sent = to === undefined ? this.sendBatch(batch, via) : via.sendBatchTo(batch, to, 0);
     if (sent === batch.count) {
       return end - termOffset;
     }
@@ -256,11 +269,11 @@ export class PublicationTransmitter {
     return 0;
   }
 
-  private sendBatch(batch: DatagramBatch): number {
+  private sendBatch(batch: DatagramBatch, via: DestinationSender = this.channelEndpoint): number {
     if (!this.params.isResponse) {
-      return this.channelEndpoint.send(batch);
+      return this.channelEndpoint.send(batch, undefined, via);
     }
-    return this.responseAddress === undefined ? 0 : this.channelEndpoint.sendBatchTo(batch, this.responseAddress);
+    return this.responseAddress === undefined ? 0 : via.sendBatchTo(batch, this.responseAddress, 0);
   }
 
   termIdAt(position: number): number {

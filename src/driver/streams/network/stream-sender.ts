@@ -33,6 +33,7 @@ import { PacedTransmitter } from './paced-transmitter.ts';
 import { PublicationTransmitter, type TransmitBuffers } from './publication-transmitter.ts';
 import { ReceiverLivenessTracker } from './receiver-liveness-tracker.ts';
 import type { RetransmitHandler, RetransmitSender } from './retransmit-handler.ts';
+import { exceedsLoweredMtu, StreamPaths } from './stream-paths.ts';
 
 /**
  * The interval between setup frames while no receiver has responded, or while one requests them. For a new publication,
@@ -146,7 +147,12 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   private paced: PacedTransmitter | undefined = undefined;
   /** Whether the next heartbeat is an early one, which reveals the loss of the last data. */
   private isTailUnannounced: boolean = false;
+  /** The time of the first paced data since the last heartbeat. */
+  private busySinceNs: number = Number.POSITIVE_INFINITY;
   private limit: number;
+  private highestResentPosition: number = NULL_VALUE;
+  /** Whether the last retransmission was probably the second of its data. A third gives reason to probe the path. */
+  private hasResentAgain: boolean = false;
   private heartbeatDeadlineNs: number;
   private timeOfLastSetupNs: number;
   private readonly timeOfStartNs: number;
@@ -206,6 +212,9 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
       shortSends: systemCounters.get(SystemCounterDescriptor.SHORT_SENDS),
       clock: context.platform.clock,
     });
+    if (exceedsLoweredMtu(context, params.mtuLength)) {
+      this.transmitter.paths = this.newPaths();
+    }
   }
 
   /** Whether all data was sent, and the stream has ended. Heartbeats then have the end-of-stream flag. */
@@ -296,7 +305,10 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     const { sessionId, streamId } = this;
     const channel = this.channelEndpoint.originalUriString;
     this.context.eventLog?.log('RESEND', { sessionId, streamId, termId, termOffset, resendLength: length, channel });
-    const bytesSent = this.transmitter.resendLog(this.positionOf(termId, termOffset), length, to);
+    const position = this.positionOf(termId, termOffset);
+    this.hasResentAgain = position <= this.highestResentPosition;
+    this.highestResentPosition = Math.max(this.highestResentPosition, position);
+    const bytesSent = this.transmitter.resendLog(position, length, to);
     if (bytesSent > 0) {
       this.retransmitsSent.incrementRelease();
       this.retransmittedBytes.getAndAddRelease(bytesSent);
@@ -351,6 +363,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
       this.hasInitialConnection = true;
       this.noteHeartbeat();
     }
+    this.probePath(source, false);
     if (this.isAdaptive && !source.isLoopback) {
       this.paced ??= this.newPacedTransmitter();
       this.paced.onFeedback(timeNs, this.position, false);
@@ -379,6 +392,10 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     const termOffset = NakFlyweight.termOffset(buffer, offset);
     if (!this.canResend(termId, termOffset)) {
       return;
+    }
+    if (this.hasResentAgain && this.positionOf(termId, termOffset) <= this.highestResentPosition) {
+      this.transmitter.paths ??= this.newPaths();
+      this.probePath(source, true);
     }
     if (this.paced !== undefined) {
       this.queueRepair(this.paced, termId, termOffset, NakFlyweight.length(buffer, offset), source);
@@ -426,12 +443,14 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
   }
 
-  onRttMeasurement(buffer: AtomicBuffer, offset: number): void {
+  onRttMeasurement(buffer: AtomicBuffer, offset: number, source: SocketAddress): void {
     if ((HeaderFlyweight.flags(buffer, offset) & RttMeasurementFlyweight.REPLY_FLAG) !== 0) {
       this.transmitter.sendRttReply(
         RttMeasurementFlyweight.echoTimestampNs(buffer, offset),
         RttMeasurementFlyweight.receiverId(buffer, offset),
       );
+    } else if (RttMeasurementFlyweight.echoTimestampNs(buffer, offset) < 0n) {
+      this.transmitter.paths?.onEcho(buffer, offset, this.transmitter.receiverAt(source) ?? source);
     } else {
       const nowNs = this.context.platform.clock.nanoTime();
       this.paced?.roundTrip.add(nowNs, nowNs - Number(RttMeasurementFlyweight.echoTimestampNs(buffer, offset)));
@@ -442,6 +461,23 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     const { responseCorrelationId } = this.params;
     if (responseCorrelationId !== NULL_VALUE) {
       this.events.onResponseSetup(responseCorrelationId, ResponseSetupFlyweight.responseSessionId(buffer, offset));
+    }
+  }
+
+  private newPaths(): StreamPaths {
+    const { sessionId, streamId } = this;
+    return new StreamPaths(
+      this.context,
+      { sessionId, streamId, mtuLength: this.params.mtuLength },
+      this.channelEndpoint,
+    );
+  }
+
+  private probePath(source: SocketAddress, isLoss: boolean): void {
+    const { paths } = this.transmitter;
+    const receiver = paths && this.transmitter.receiverAt(source);
+    if (receiver !== undefined) {
+      paths!.onFeedback(receiver, this.nanoClock.nanoTime(), isLoss);
     }
   }
 
@@ -498,6 +534,11 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     this.isAtLimit = bytesSent === 0 && (availableWindow <= 0 || this.transmitter.isWindowTooShort);
     if (bytesSent > 0) {
       this.heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
+      if (paced !== undefined) {
+        // A receiver that loses all data, because it is too long for the path, learns of that only from a heartbeat.
+        this.busySinceNs = Math.min(this.busySinceNs, nowNs);
+        this.heartbeatDeadlineNs = Math.min(this.heartbeatDeadlineNs, this.busySinceNs + 2 * HEARTBEAT_INTERVAL_NS);
+      }
       if (paced !== undefined && nowNs < paced.lossyUntilNs) {
         this.isTailUnannounced = true;
         this.heartbeatDeadlineNs = Math.min(this.heartbeatDeadlineNs, nowNs + paced.tailDelayNs);
@@ -551,6 +592,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     }
     this.heartbeatDeadlineNs = nowNs + (isAligned ? alignedIntervalNs(nowNs, intervalNs) : intervalNs);
     this.isTailUnannounced = false;
+    this.busySinceNs = Number.POSITIVE_INFINITY;
     this.heartbeatsSent.incrementRelease();
     this.totalBytesSent.getAndAddRelease(this.transmitter.sendHeartbeat(this.position, this.heartbeatFlags()));
   }
