@@ -1,4 +1,4 @@
-import { FrameDescriptor } from '../../protocol/internal.ts';
+import { ENCRYPTION_OVERHEAD, FrameDescriptor } from '../../protocol/internal.ts';
 import type { Facts, Finding } from './facts.ts';
 import type { PathFacts } from './paths.ts';
 
@@ -79,7 +79,8 @@ export function checkTemporaryPorts({ machine: { temporaryPorts }, addresses: { 
 
 /** Finds paths on which IP fragments datagrams of maximum length. */
 export function checkPaths({ addresses: { paths } }: Facts): Finding[] {
-  const roomOf = ({ family, mtu }: PathFacts) => mtu - HEADERS_LENGTH[family];
+  const roomOf = ({ family, isEncrypted, mtu }: PathFacts) =>
+    mtu - HEADERS_LENGTH[family] - (isEncrypted ? ENCRYPTION_OVERHEAD : 0);
   const narrow = paths.filter((path) => path.datagramLength > roomOf(path));
   if (narrow.length === 0) {
     return [];

@@ -51,6 +51,7 @@ export async function readAddresses(
     hosts.filter(({ isOwn }) => !isOwn),
     drivers,
     driver?.mtuLength ?? 0,
+    driver?.credentials !== undefined,
   );
   return {
     hosts,

@@ -51,6 +51,29 @@ export function findSendErrors({ drivers, timeMs }: Observation): Finding[] {
   });
 }
 
+/** Finds the paths on which a driver has recently found that only short datagrams arrive. */
+export function findLostLongPackets({ drivers, timeMs }: Observation): Finding[] {
+  return drivers.flatMap(({ directory, errors, isAlive, pid }) => {
+    const matches = errors
+      .filter(({ lastMs }) => isAlive && timeMs - lastMs < REPEAT_MS)
+      .flatMap(({ text }) => {
+        const match = /loses long datagrams to (\S+): (?:.*aeron\.mtu\.length=(\d+))?.*/.exec(text);
+        return match === null ? [] : [match];
+      });
+    if (matches.length === 0) {
+      return [];
+    }
+    const length = Math.min(...matches.map(([, , value]) => Number(value)));
+    return {
+      sentence: `The network loses long datagrams from process ${pid} to ${[...new Set(matches.map(([, host]) => host))].join(', ')}.`,
+      advice: Number.isNaN(length)
+        ? 'Check the MTU of each link on the way, which must be at least 576.'
+        : `Set aeron.mtu.length=${length} (AERON_MTU_LENGTH) on both sides, and restart them.`,
+      evidence: matches.slice(0, 3).map(([text]) => ({ source: `error log in ${directory}`, text })),
+    };
+  });
+}
+
 /** Finds processes that were killed, or have exited while their driver runs. Those of consensus modules have their own rules. */
 export function findEndedComponents({ archives, drivers, members }: Observation): Finding[] {
   const ended = new Map<number, { readonly view: ProcessView; readonly names: readonly string[] }>();

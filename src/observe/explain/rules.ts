@@ -13,6 +13,7 @@ import { findBacklogs, findOverload } from './load-rules.ts';
 import {
   findDetachedStandbys,
   findEndedComponents,
+  findLostLongPackets,
   findLowDisks,
   findRecentErrors,
   findSendErrors,
@@ -42,6 +43,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'directory in use', severity: 'error' },
   { cause: 'damaged snapshot', severity: 'error' },
   { cause: 'refused datagram', severity: 'error', topic: 'errors', onMachine: findSendErrors },
+  { cause: 'lost long packets', severity: 'warning', topic: 'errors', onMachine: findLostLongPackets },
   { cause: 'wrong members string', severity: 'error', inCluster: findWrongEndpoints },
   { cause: 'one-way link', severity: 'error', inCluster: findBrokenLinks },
   { cause: 'suspended cluster', severity: 'error', inCluster: findSuspension },

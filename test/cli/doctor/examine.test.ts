@@ -428,6 +428,13 @@ describe('the limits of aeron doctor', () => {
       /-> cat \/etc\/resolv/,
     ],
     [
+      'the MTU with encryption',
+      1468,
+      -1,
+      (mtu) => ({ addresses: { paths: [{ host: 'a', family: 4, datagramLength: 1408, isEncrypted: true, mtu }] } }),
+      /length=1376 /,
+    ],
+    [
       'the MTU of IPv6',
       1456,
       -1,

@@ -89,6 +89,17 @@ export const REMEDIES: readonly Remedy[] = [
     },
   ],
   [
+    'lost long packets',
+    healthy(),
+    async ({ cluster, stage, members: [leader, follower] }) => {
+      stage.world.link(leader.host.name, follower.host.name).set({ mtu: 1280 });
+      void (await stage.client()).send('x'.repeat(3000));
+      await cluster.shows(/^The network loses long datagrams/, /aeron\.mtu\.length=1184 /);
+      stage.options = { variables: { AERON_MTU_LENGTH: '1184' } };
+      stage.members.forEach((member) => void cluster.restart(member));
+    },
+  ],
+  [
     'different logs',
     healthy(),
     async ({ cluster, stage, members: [first, ahead, rolledBack] }) => {

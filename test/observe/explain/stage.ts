@@ -17,6 +17,7 @@ export const EVENT_LOG = '/dev/shm/events.log';
 
 interface StageOptions extends Pick<WorldOptions, 'links'> {
   readonly fileSyncLevel?: number;
+  readonly variables?: Readonly<Record<string, string>>;
   /** What the list of members says about the addresses, for each member; by default the truth. */
   readonly addressesOf?: (memberId: number) => readonly string[];
   readonly newService?: (memberId: number) => ClusteredService;
@@ -43,7 +44,9 @@ export class Stage {
       const host = this.world.host(`member-${id}`, { addresses: [address] });
       return new SimulatedMember(host, {
         id,
-        variables: { AERON_EVENT_CLUSTER_LOG: 'all', AERON_EVENT_LOG_FILENAME: EVENT_LOG },
+        get variables() {
+          return { AERON_EVENT_CLUSTER_LOG: 'all', AERON_EVENT_LOG_FILENAME: EVENT_LOG, ...current().variables };
+        },
         get settings() {
           const { addressesOf, consensusModuleOf } = current();
           return {
