@@ -743,9 +743,13 @@
     <field name="logPosition" id="1" type="logPosition_t" description="End of the log of a leader; -1 from other members"/>
     <field name="memberId" id="2" type="int32" description="Member id of the sender"/>
     <field name="fitness" id="3" type="int32" description="0 if it cannot serve, 1 if it is slow, 2 if it is healthy"/>
-    <field name="suspectId" id="4" type="int32" description="The leader that it finds unresponsive; -1 for none"/>
+    <field name="suspectId" id="4" type="int32" description="The leader that it wants to replace; -1 for none"/>
     <field name="diskDelayMs" id="5" type="int32" description="Its longest recent wait for the log to be recorded"/>
     <field name="serviceDelayMs" id="6" type="int32" description="The longest recent stall of its services"/>
+    <field name="servedPosition" id="7" type="logPosition_t" description="What a leader has committed and applied; -1 from other members. Version 0.5 ends before this field"/>
+    <field name="complaint" id="8" type="int32" description="Against suspectId: 1 if it is silent, 2 if it stands still, 3 if clients cannot reach it"/>
+    <field name="redirects" id="9" type="int32" description="1 if it has recently redirected a client, 2 if several hosts have come back"/>
+    <field name="lacksClients" id="10" type="BooleanType" description="Whether a leader has recently heard from no client"/>
   </sbe:message>
 
   <sbe:message name="ServiceHealth" id="30017" description="Tells the consensus module why a service cannot serve">

@@ -30,6 +30,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     // Guarantees
     'Consensus rules': ['cluster/consensus/model/model.slow', 'ci/consensus-mutants'],
     'Crashes and disks': ['faults/faults', 'kit/frozen-disk.slow', 'cluster/consensus/damaged-files.slow'],
+    'Leaders that serve nobody': ['cluster/consensus/leader-outcome.slow'],
     'Foreign data': ['cluster/consensus/identity.slow', 'kit/wrong-storage.slow'],
     'Equal logs and results': [
       'cluster/consensus/same-log.slow',

@@ -8,7 +8,7 @@ import type { Platform } from '../platform/mod.ts';
 export const AERON_DIRECTORY = '/dev/shm/aeron';
 export const ARCHIVE_DIRECTORY = '/archive';
 export const CLUSTER_DIRECTORY = '/cluster';
-const INGRESS_PORT = 9002;
+export const INGRESS_PORT = 9002;
 export const CONSENSUS_PORT = 9003;
 export const LOG_PORT = 9004;
 export const CATCHUP_PORT = 9005;

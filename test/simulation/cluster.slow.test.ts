@@ -50,6 +50,10 @@ describe('simulated clusters', () => {
     await passes(clusterSuite, 7141, 'fault: slowness', 'election: FOLLOWER_LOG_REPLICATION');
   });
 
+  it('serve although two of five cannot send their log, and can follow each other', async () => {
+    await passes(clusterSuite, 270200);
+  });
+
   it('add a new member without floods cutting it off from the live log', async () => {
     const { story } = await passes(clusterSuite, 13070, 'request: flood');
     const told = story.map(({ text }) => text).join('\n');

@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** Tells another member how well this one works */
 export class MemberHealthEncoder {
-  static readonly BLOCK_LENGTH = 28;
+  static readonly BLOCK_LENGTH = 48;
   static readonly TEMPLATE_ID = 30016;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -15,13 +15,13 @@ export class MemberHealthEncoder {
   wrap(buffer: SbeBuffer, offset: number): MemberHealthEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 28;
+    this.limit = offset + 48;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): MemberHealthEncoder {
-    header.wrap(buffer, offset).blockLength(28).templateId(30016).schemaId(111).version(17);
+    header.wrap(buffer, offset).blockLength(48).templateId(30016).schemaId(111).version(17);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -48,7 +48,7 @@ export class MemberHealthEncoder {
     return this;
   }
 
-  /** The leader that it finds unresponsive; -1 for none */
+  /** The leader that it wants to replace; -1 for none */
   suspectId(value: number): MemberHealthEncoder {
     this.buffer.view.setInt32(this.offset + 16, value, true);
     return this;
@@ -65,11 +65,35 @@ export class MemberHealthEncoder {
     this.buffer.view.setInt32(this.offset + 24, value, true);
     return this;
   }
+
+  /** What a leader has committed and applied; -1 from other members. Version 0.5 ends before this field */
+  servedPosition(value: number): MemberHealthEncoder {
+    putSafeInteger(this.buffer.view, this.offset + 28, value, true);
+    return this;
+  }
+
+  /** Against suspectId: 1 if it is silent, 2 if it stands still, 3 if clients cannot reach it */
+  complaint(value: number): MemberHealthEncoder {
+    this.buffer.view.setInt32(this.offset + 36, value, true);
+    return this;
+  }
+
+  /** 1 if it has recently redirected a client, 2 if several hosts have come back */
+  redirects(value: number): MemberHealthEncoder {
+    this.buffer.view.setInt32(this.offset + 40, value, true);
+    return this;
+  }
+
+  /** Whether a leader has recently heard from no client */
+  lacksClients(value: T.BooleanType): MemberHealthEncoder {
+    this.buffer.view.setInt32(this.offset + 44, value, true);
+    return this;
+  }
 }
 
 /** Tells another member how well this one works */
 export class MemberHealthDecoder {
-  static readonly BLOCK_LENGTH = 28;
+  static readonly BLOCK_LENGTH = 48;
   static readonly TEMPLATE_ID = 30016;
   static readonly SCHEMA_ID = 111;
   static readonly SCHEMA_VERSION = 17;
@@ -115,7 +139,7 @@ export class MemberHealthDecoder {
     return this.buffer.view.getInt32(this.offset + 12, true);
   }
 
-  /** The leader that it finds unresponsive; -1 for none */
+  /** The leader that it wants to replace; -1 for none */
   suspectId(): number {
     return this.buffer.view.getInt32(this.offset + 16, true);
   }
@@ -128,5 +152,25 @@ export class MemberHealthDecoder {
   /** The longest recent stall of its services */
   serviceDelayMs(): number {
     return this.buffer.view.getInt32(this.offset + 24, true);
+  }
+
+  /** What a leader has committed and applied; -1 from other members. Version 0.5 ends before this field */
+  servedPosition(): number {
+    return getSafeInteger(this.buffer.view, this.offset + 28, true);
+  }
+
+  /** Against suspectId: 1 if it is silent, 2 if it stands still, 3 if clients cannot reach it */
+  complaint(): number {
+    return this.buffer.view.getInt32(this.offset + 36, true);
+  }
+
+  /** 1 if it has recently redirected a client, 2 if several hosts have come back */
+  redirects(): number {
+    return this.buffer.view.getInt32(this.offset + 40, true);
+  }
+
+  /** Whether a leader has recently heard from no client */
+  lacksClients(): T.BooleanType {
+    return this.buffer.view.getInt32(this.offset + 44, true) as T.BooleanType;
   }
 }

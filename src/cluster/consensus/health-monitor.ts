@@ -7,18 +7,20 @@ import {
   NULL_VALUE,
   SECOND_NS,
 } from '../../agrona/internal.ts';
-import type { Aeron } from '../../client/internal.ts';
+import type { Aeron, Image } from '../../client/internal.ts';
 import type { Clock } from '../../platform/mod.ts';
+import { AeronCounters } from '../../protocol/internal.ts';
 import {
   asyncAddClusterCounter,
   ClusterEvent,
+  ConsensusModuleState,
   HEALTH_REASONS,
   REASON_LABEL,
   UNHEALTHY_TYPE_ID,
 } from '../protocol/mod.ts';
 import { type BacklogCheck, NORMAL_BACKLOG_NS } from './core/backlogs.ts';
 import type { Ailment, HealthCheck } from './core/health.ts';
-import { REPORTS_PER_UNIT } from './core/health-reports.ts';
+import { REPORTS_PER_UNIT, Redirects } from './core/health-reports.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { MemberBase } from './member/member-base.ts';
 import type { MemberCore } from './member/member-core.ts';
@@ -29,6 +31,7 @@ import {
   encodeHealthReport,
   HEALTH_REPORT_LENGTH,
 } from './peers/health-codec.ts';
+import { IngressProbe } from './peers/ingress-probe.ts';
 import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
@@ -59,8 +62,16 @@ export class HealthMonitor {
     isServiceUnavailable: false,
     isDamaged: false,
     canVote: false,
+    receivedPosition: NULL_VALUE,
+    redirects: Redirects.NONE,
+    lacksClients: false,
+    isProbeUnanswered: false,
   };
   readonly #backlog: BacklogCheck = { type: 'backlogCheck', backlogNs: 0, nsPerByte: 0 };
+  readonly #probe: IngressProbe;
+  /** The live log of a follower, and the counter of its received position. */
+  #image: Image | undefined;
+  #receivedCounterId = NULL_VALUE;
   #reportedBacklogNs = 0;
   #checkedNs: number | undefined;
   #nextReportNs = Number.NEGATIVE_INFINITY;
@@ -72,11 +83,12 @@ export class HealthMonitor {
     const { context } = parts;
     this.#p = parts;
     this.#clock = machineClock(context.platform.clock);
+    this.#probe = new IngressProbe(parts.aeron, context.ingressStreamId);
   }
 
   /** Call this about every 10 ms. */
   poll(): void {
-    const { clients, core, logSide, peers, repair } = this.#p;
+    const { clients, core, logSide, peers, repair, roster } = this.#p;
     const { health } = core;
     const nowNs = this.#clock.nanoTime();
     const serviceReason = logSide.services.unavailableReason ?? this.#p.extension?.health.reason;
@@ -87,6 +99,9 @@ export class HealthMonitor {
     repair.poll(nowNs);
     this.#check.isDamaged = repair.isDamaged;
     this.#check.canVote = peers.admission.right.obstacle === undefined;
+    this.#check.receivedPosition = this.#receivedPosition();
+    const doubted = roster.peers.find(({ id }) => id === health.doubtedLeaderId);
+    this.#check.isProbeUnanswered = this.#probe.poll(doubted?.endpoints.ingress);
     this.#checkedNs = nowNs;
     core.step(this.#check);
     this.#checkBacklog();
@@ -98,6 +113,7 @@ export class HealthMonitor {
       const intervalNs = health.reports.unitNs / REPORTS_PER_UNIT;
       this.#nextReportNs = (Math.floor(nowNs / intervalNs) + 1) * intervalNs;
       this.#tellPeers();
+      this.#checkClients();
     }
     if (reason !== this.#reason) {
       this.#tellOperators(ailment, reason);
@@ -115,6 +131,37 @@ export class HealthMonitor {
       this.#p.aeron.asyncRemoveCounter(this.#counterRegistrationId);
       this.#counterRegistrationId = undefined;
     }
+  }
+
+  #receivedPosition(): number {
+    const { aeron, logSide } = this.#p;
+    const { countersReader } = aeron;
+    const { image } = logSide.log.adapter;
+    if (image === undefined || image.isClosed) {
+      return NULL_VALUE;
+    }
+    if (image !== this.#image) {
+      this.#image = image;
+      const typeId = AeronCounters.DRIVER_RECEIVER_POS_TYPE_ID;
+      this.#receivedCounterId = countersReader.findByTypeIdAndRegistrationId(typeId, image.correlationId);
+    }
+    return this.#receivedCounterId < 0 ? NULL_VALUE : countersReader.getCounterValue(this.#receivedCounterId);
+  }
+
+  /** Sessions from the machines of the members prove nothing: a firewall may close the port to all others. */
+  #checkClients(): void {
+    const { clients, core, peers } = this.#p;
+    const { nowNs } = core;
+    const sinceNs = nowNs - core.health.reports.unitNs;
+    this.#check.redirects = core.isLeader ? Redirects.NONE : clients.arrivals.redirects(nowNs);
+    this.#check.lacksClients =
+      core.isLeader &&
+      core.state === ConsensusModuleState.ACTIVE &&
+      !clients.arrivals.hasRequest(nowNs) &&
+      !clients.sessions.table.sessions.some(
+        ({ ingress, timeOfLastActivityNs }) =>
+          timeOfLastActivityNs > sinceNs && !peers.addresses.isMemberHost(ingress.sourceIdentity),
+      );
   }
 
   #checkBacklog(): void {

@@ -8,8 +8,14 @@ export const REASON_LABEL = ' reason=';
 export const HEALTH_REASONS = {
   'slow disk':
     'it records the log too slowly, or not at all; check its disk, and on a follower the link from the leader',
+  'slow link':
+    'it receives the log too slowly, or not at all; check the link from the leader to its log port, and for lost long packets',
   'stuck service': 'its service has stalled while those of the other members continue; restart it if this lasts',
   unresponsive: 'its followers did not hear from it in time; check its disk, CPU and network, and for slow handlers',
+  standstill:
+    'as the leader, it did not commit or apply its log; check its disk, its service and its network to the other members',
+  unreachable:
+    'as the leader, it was not reached by clients that reached the other members; check the firewall of its ingress port',
   'full disk': 'its disk is full; free space there',
   'damaged data':
     'its log or its latest snapshot is damaged; it restarts and copies the data of the leader when the others can serve without it',

@@ -24,12 +24,13 @@ export class SessionIngress {
   imageCorrelationId = NO_IMAGE;
   /** The host from which the session was opened; '' when another leader has opened it. */
   host = '';
+  /** The source of the session's image. */
+  sourceIdentity: string | undefined = undefined;
   /** The credential with which the session was opened at this leader, as 'role:name'. */
   peer: string | undefined = undefined;
   /** Whether a further image has sent for the session. */
   hasSecondPublication = false;
   readonly #responseChannel: string;
-  #sourceIdentity: string | undefined = undefined;
   #sourcePeer: string | undefined = undefined;
   #isOpeningImage = false;
   /** Whether this image can no longer be replaced. */
@@ -63,7 +64,7 @@ export class SessionIngress {
 
   /** Whether an image has the socket and the credential of the session's image. */
   hasSourceOf({ peer, sourceIdentity }: Image): boolean {
-    return sourceIdentity === this.#sourceIdentity && peer === this.#sourcePeer;
+    return sourceIdentity === this.sourceIdentity && peer === this.#sourcePeer;
   }
 
   /**
@@ -106,7 +107,7 @@ export class SessionIngress {
 
   #bind(image: Image | undefined, isOpeningImage: boolean): void {
     this.imageCorrelationId = image?.correlationId ?? NO_IMAGE;
-    this.#sourceIdentity = image?.sourceIdentity;
+    this.sourceIdentity = image?.sourceIdentity;
     this.#sourcePeer = image?.peer;
     this.#isOpeningImage = isOpeningImage;
   }

@@ -16,13 +16,17 @@ export class Abstention {
     this.#record = record;
   }
 
-  begin(): void {
-    this.#endTurn = this.#record.turns + this.#minority;
+  begin(turns: number = this.#minority): void {
+    this.#endTurn = this.#record.turns + turns;
     this.#startNs = Number.POSITIVE_INFINITY;
   }
 
+  get turnsLeft(): number {
+    return Math.max(0, this.#endTurn - this.#record.turns);
+  }
+
   get isActive(): boolean {
-    return this.#record.turns < this.#endTurn;
+    return this.turnsLeft > 0;
   }
 
   /**

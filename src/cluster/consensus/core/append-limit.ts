@@ -50,11 +50,11 @@ export class AppendLimit {
     let joining: Follower | undefined;
     for (const member of membership.peers) {
       const follower = tenure!.follower(member);
-      const { isCatchingUp, isLive, matchPosition, timeOfLastReportNs } = follower;
+      const { catchup, isLive, matchPosition, timeOfLastReportNs } = follower;
       if (this.#isExhausted || matchPosition === NULL_VALUE || nowNs - timeOfLastReportNs >= SILENCE_NS) {
         continue;
       }
-      if (isCatchingUp && (follower === this.#joining || (isRoundOver && matchPosition >= this.#roundPosition))) {
+      if (catchup !== 'none' && (follower === this.#joining || (isRoundOver && matchPosition >= this.#roundPosition))) {
         joining = follower;
       } else if (
         isLive &&

@@ -11,6 +11,7 @@ import type { Change, ConsensusEvent, LocalEvent, LogImageClosed, LogRecordingSt
 import { Followership } from './followership.ts';
 import { HandOver } from './hand-over.ts';
 import type { Health, HealthCheck } from './health.ts';
+import { Complaint } from './health-reports.ts';
 import { Introductions } from './introductions.ts';
 import { Leadership } from './leadership.ts';
 import { MemberChange } from './member-change.ts';
@@ -20,6 +21,7 @@ import {
   type CanvassPosition,
   type CommitPosition,
   type ConsensusMessage,
+  claimsLead,
   type LogPurged,
   MAX_MISSED_TERMS,
   type NewLeadershipTerm,
@@ -40,6 +42,12 @@ const NEWER_TERM: Partial<Record<ConsensusMessage['type'], string>> = {
   commitPosition: 'unexpected commit position from new leader',
   newLeadershipTerm: 'unexpected new leadership term event',
   requestVote: 'unexpected vote request',
+};
+
+const COMPLAINTS: Readonly<Record<number, string>> = {
+  [Complaint.UNRESPONSIVE]: 'is unresponsive: it is blocked by its disk or a handler, gets no CPU, or loses messages',
+  [Complaint.STANDSTILL]: 'does not commit or apply its log: check its disk, its service and its network',
+  [Complaint.UNREACHABLE]: 'cannot be reached by clients: check the firewall of its ingress port',
 };
 
 /** How a leader treats new work. */
@@ -114,6 +122,8 @@ export class ConsensusCore {
   /** The last message of a leader that steps down, until this follower has applied its log. */
   #takeOver: TakeOver | undefined = undefined;
   #election: Election | undefined = undefined;
+  /** What was left of an abstention when the last election ended. It continues if the winner commits nothing. */
+  #turnsToAbstain = 0;
   #timeOfLastStepNs: number | undefined = undefined;
   #pausedNs = 0;
   /** Whether a vote was written since the last step. */
@@ -368,8 +378,11 @@ export class ConsensusCore {
   /** Acts on the verdict of the term gate. */
   readonly #gate = (message: ConsensusMessage): void => {
     const state = this.#state;
-    const isOfLeader = message.type === 'commitPosition' || message.type === 'newLeadershipTerm';
-    if (senderOf(message) === state.thisMember.id || (isOfLeader && this.#rejects(message.leaderMemberId))) {
+    const senderId = senderOf(message);
+    if (
+      senderId === state.thisMember.id ||
+      (senderId !== undefined && claimsLead(message) && this.#rejects(senderId))
+    ) {
       return;
     }
     const verdict = judgeTerm(message, state);
@@ -627,6 +640,7 @@ export class ConsensusCore {
     const state = this.#state;
     const logPosition = state.commitPosition;
     const takeOver = this.#takeOver;
+    const turnsToAbstain = state.tenure?.isNew === true ? this.#turnsToAbstain : 0;
     this.#takeOver = undefined;
     this.#handOver.onElectionStarted();
     this.#resignation.onElectionStarted();
@@ -655,6 +669,7 @@ export class ConsensusCore {
     if (takeOver !== undefined) {
       this.#election.onTakeOver(takeOver);
     }
+    this.#election.abstain(turnsToAbstain);
     this.#election.begin();
   }
 
@@ -684,6 +699,7 @@ export class ConsensusCore {
       logPosition,
       isStartup,
     });
+    this.#turnsToAbstain = this.#election?.turnsToAbstain ?? 0;
     this.#election = undefined;
     this.#handOver.onElectionComplete(leader);
   }
@@ -754,11 +770,14 @@ export class ConsensusCore {
   #onHealthCheck(check: HealthCheck): void {
     const { health, isActiveOrSuspended } = this.#state;
     const leaderId = this.followedMemberId;
-    health.onCheck(check, leaderId, this.isInElection);
+    const { electionState } = this;
+    const isCopying =
+      electionState === ElectionState.FOLLOWER_LOG_REPLICATION || electionState === ElectionState.FOLLOWER_REPLAY;
+    health.onCheck(check, leaderId, this.isInElection, isCopying);
     if (!isActiveOrSuspended || !this.#rejects(leaderId)) {
       return;
     }
-    const reason = `the leader, member ${leaderId}, is unresponsive: it is blocked by its disk or a handler, gets no CPU, or loses messages`;
+    const reason = `the leader, member ${leaderId}, ${COMPLAINTS[health.complaint]}`;
     if (this.#election === undefined) {
       this.#enterElection(reason, true);
     } else {

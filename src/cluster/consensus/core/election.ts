@@ -287,8 +287,12 @@ export class Election {
   }
 
   /** Lets the others lead, if one of them can be elected in time. */
-  abstain(): void {
-    this.#ballot.abstention.begin();
+  abstain(turns?: number): void {
+    this.#ballot.abstention.begin(turns);
+  }
+
+  get turnsToAbstain(): number {
+    return this.#ballot.abstention.turnsLeft;
   }
 
   /** Starts over if this member is about to lead or to follow. */

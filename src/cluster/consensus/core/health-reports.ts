@@ -3,6 +3,12 @@ import { NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 /** How well a member would lead. */
 export const Fitness = { UNABLE: 0, SLOW: 1, HEALTHY: 2 } as const;
 
+/** Why a member wants another leader. */
+export const Complaint = { NONE: 0, UNRESPONSIVE: 1, STANDSTILL: 2, UNREACHABLE: 3 } as const;
+
+/** The clients that a follower has recently sent to the leader. */
+export const Redirects = { NONE: 0, SOME: 1, SEVERAL_HOSTS_RETURN: 2 } as const;
+
 /** Members send this many reports in each `healthUnitNs`. */
 export const REPORTS_PER_UNIT = 10;
 
@@ -26,11 +32,19 @@ export interface HealthReport {
   readonly fitness: number;
   /** The end of the log of a leader; -1 from other members. */
   readonly logPosition: number;
-  /** The leader that the sender finds unresponsive; -1 for none. */
+  /** The leader that the sender wants to replace; -1 for none. */
   readonly suspectId: number;
   /** The longest recent delays of the sender. */
   readonly diskDelayNs: number;
   readonly serviceDelayNs: number;
+  /** The position that a leader has committed and applied; -1 from other members. Earlier versions lack the fields from here on. */
+  readonly servedPosition?: number;
+  /** The `Complaint` against `suspectId`. */
+  readonly complaint?: number;
+  /** One of `Redirects`. */
+  readonly redirects?: number;
+  /** Whether a leader takes calls, and has recently heard from no client. */
+  readonly lacksClients?: boolean;
 }
 
 interface Latest {

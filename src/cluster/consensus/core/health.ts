@@ -1,9 +1,10 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
-import { ConsensusModuleState } from '../../protocol/mod.ts';
+import { ConsensusModuleState, type HEALTH_REASONS } from '../../protocol/mod.ts';
 import { Backlogs, NORMAL_BACKLOG_NS } from './backlogs.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { DelayMeter } from './delay-meter.ts';
-import { Fitness, type HealthReport, HealthReports } from './health-reports.ts';
+import { Complaint, Fitness, type HealthReport, HealthReports, Redirects } from './health-reports.ts';
+import { LeaderOutcome } from './leader-outcome.ts';
 import { LeaderSuspicion } from './leader-suspicion.ts';
 import { quorumThreshold } from './quorum.ts';
 
@@ -11,24 +12,19 @@ import { quorumThreshold } from './quorum.ts';
  * Safety: health only decides when a member begins an election, when it nominates itself, and whether it ignores a leader. Raft is
  * safe under any timing and any message loss, so a wrong verdict costs an election but never an entry.
  *
- * Liveness: a member counts as slow only in comparison with a quorum of the others, which can therefore continue without it. It
- * defers to fitter members only for a limited time, so a cluster without a healthy member still has a leader.
+ * Liveness: every member judges the leader by its outcome (`LeaderOutcome`) and by its silence (`LeaderSuspicion`). A quorum that
+ * complains elects another one, and needs nothing from the old one for that. A member defers to fitter ones only for a limited
+ * time, so a cluster without a healthy member still has a leader.
  *
- *     ailment              detected by              a leader
- *     slow disk            itself, against peers    steps down without waiting for its disk
- *     stuck service        itself, against peers    steps down
- *     unresponsive         a quorum of followers    is ignored by them
- *     full disk            itself                   steps down if a quorum has space
- *     unavailable service  its service              hands over to a fitter member
- *     damaged data         its archive              the same
+ * Ailments explain, order the candidates, and let a leader that still serves give way sooner: see `Resignation`. A member counts
+ * as slow only in comparison with a quorum of the others, which can therefore continue without it.
  */
-export type Ailment =
-  | 'slow disk'
-  | 'stuck service'
-  | 'unresponsive'
-  | 'full disk'
-  | 'unavailable service'
-  | 'damaged data';
+export type Ailment = keyof typeof HEALTH_REASONS | 'unavailable service';
+
+const AILMENT_OF_COMPLAINT: Readonly<Record<number, Ailment>> = {
+  [Complaint.STANDSTILL]: 'standstill',
+  [Complaint.UNREACHABLE]: 'unreachable',
+};
 
 // In multiples of `healthUnitNs`.
 /** A longer gap between two checks is a pause of this member, and a shorter delay of its disk is normal. */
@@ -56,6 +52,13 @@ export interface HealthCheck {
   isDamaged?: boolean;
   /** A member that cannot vote could not help to replace a leader. */
   canVote: boolean;
+  /** The position up to which a follower's driver has received the log; -1 if it is unknown. */
+  receivedPosition?: number;
+  /** See `HealthReport`. */
+  redirects?: number;
+  lacksClients?: boolean;
+  /** Whether the ingress of the leader is silent. The agent tries it while `doubtedLeaderId` names a member. */
+  isProbeUnanswered?: boolean;
 }
 
 /** The part of `CoreState` that health depends on. */
@@ -75,11 +78,16 @@ interface MemberState {
 export class Health {
   readonly reports: HealthReports;
   readonly backlogs: Backlogs;
-  /** Whether a quorum of the others is much faster than this member right now, and could serve in its place. */
+  /** Whether a quorum of the others records the log much faster than this member right now, and could serve in its place. */
   isOutpaced = false;
+  /** The leader that hears no client while other members do; -1 for none. */
+  doubtedLeaderId: number = NULL_VALUE;
   readonly #state: MemberState;
   readonly #suspicion: LeaderSuspicion;
+  readonly #outcome: LeaderOutcome;
+  /** From the leader's log to the disk of this member, and the part of that after its driver has received an entry. */
   readonly #disk: DelayMeter;
+  readonly #writes: DelayMeter;
   readonly #service: DelayMeter;
   /** The time lost to a slow disk, minus a fraction of the time without such a loss. */
   #slowDiskNs = 0;
@@ -87,6 +95,9 @@ export class Health {
   #isDamaged: boolean = false;
   #slowness: Ailment | undefined;
   #wellForNs = 0;
+  #servedPosition = NULL_VALUE;
+  #redirects: number = Redirects.NONE;
+  #lacksClients = false;
 
   constructor(state: MemberState, unitNs: number) {
     this.#state = state;
@@ -94,6 +105,8 @@ export class Health {
     this.backlogs = new Backlogs(this.reports);
     this.#suspicion = new LeaderSuspicion(this.reports);
     this.#disk = new DelayMeter(MEMORY * unitNs);
+    this.#outcome = new LeaderOutcome(unitNs);
+    this.#writes = new DelayMeter(MEMORY * unitNs);
     this.#service = new DelayMeter(MEMORY * unitNs);
   }
 
@@ -133,6 +146,10 @@ export class Health {
       suspectId: this.#suspicion.suspectId,
       diskDelayNs: this.#disk.peakNs,
       serviceDelayNs: this.#service.peakNs,
+      servedPosition: this.#servedPosition,
+      complaint: this.#suspicion.complaint,
+      redirects: this.#redirects,
+      lacksClients: this.#lacksClients,
     };
   }
 
@@ -153,35 +170,49 @@ export class Health {
     return this.isFitter(member) || (isQuicker && this.reports.of(member.id)?.fitness === this.fitness);
   }
 
-  /** Whether this member belongs to a quorum that finds a leader unresponsive, and that could serve without it. */
+  /** Whether this member belongs to a quorum that complains about a leader, and that could serve without it. */
   rejects(leaderId: number): boolean {
     return leaderId !== NULL_VALUE && leaderId === this.#suspicion.suspectId && this.#isSuspected(leaderId);
   }
 
-  /** @param leaderId the member that this one follows or is joining; -1 for none */
-  onCheck(check: HealthCheck, leaderId: number, isInElection: boolean): void {
+  /** The `Complaint` of this member against the leader that it suspects. */
+  get complaint(): number {
+    return this.#suspicion.complaint;
+  }
+
+  /**
+   * @param leaderId the member that this one follows or is joining; -1 for none
+   * @param isCopying whether it copies or replays earlier terms
+   */
+  onCheck(check: HealthCheck, leaderId: number, isInElection: boolean, isCopying = false): void {
     const { elapsedNs } = check;
     const { unitNs } = this.reports;
     this.#isServiceUnavailable = check.isServiceUnavailable;
     this.#isDamaged = check.isDamaged === true;
+    this.#redirects = check.redirects ?? Redirects.NONE;
+    this.#lacksClients = check.lacksClients === true;
+    this.#servedPosition = isInElection ? NULL_VALUE : this.#positionServedBy(check);
     this.isOutpaced = false;
     if (elapsedNs > NEGLIGIBLE * unitNs) {
       this.#suspicion.onOwnPause(elapsedNs);
       return;
     }
     this.reports.nowNs += elapsedNs;
+    const isDiskSlow = this.#checkDisk(check, leaderId, isInElection);
+    const isServiceStuck = this.#checkService(check, isInElection);
     if (check.canVote) {
       this.#suspicion.update(elapsedNs, leaderId, this.#state.members, this.#state.syncNs);
+      this.#judgeLeader(check, isCopying);
     }
-    const isDiskSlow = this.#checkDisk(elapsedNs, leaderId, isInElection);
-    const isServiceStuck = this.#checkService(check, isInElection);
-    this.isOutpaced = isDiskSlow || isServiceStuck;
+    this.isOutpaced = isDiskSlow;
     if (isDiskSlow || this.#isDiskHung) {
-      this.#setSlowness('slow disk');
+      const isReceived =
+        (check.receivedPosition ?? NULL_VALUE) === NULL_VALUE || 2 * this.#writes.peakNs > this.#disk.delayNs;
+      this.#setSlowness(isReceived ? 'slow disk' : 'slow link');
     } else if (isServiceStuck) {
       this.#setSlowness('stuck service');
     } else if (this.#isSuspected(this.#state.thisMember.id)) {
-      this.#setSlowness('unresponsive');
+      this.#setSlowness(this.#ailmentByOthers);
     } else if (!isInElection) {
       // A member that cannot finish its election has not shown that it has recovered.
       this.#wellForNs += elapsedNs;
@@ -191,17 +222,84 @@ export class Health {
     }
   }
 
+  /**
+   * Whether this leader finds that it stands still, and no follower objects. That replaces a quorum of complaints when members
+   * are down, or do not judge, like Java's.
+   * @param isStarved whether a member has the live log, and yet lacks the next entry
+   */
+  admitsStandstill(isStarved: (member: ClusterMember) => boolean): boolean {
+    if (this.#outcome.complaint !== Complaint.STANDSTILL) {
+      return false;
+    }
+    const { members, thisMember } = this.#state;
+    const verdicts = members.flatMap((member) => {
+      const report = this.reports.of(member.id);
+      if (report?.complaint !== undefined) {
+        return report.suspectId === thisMember.id;
+      }
+      return member !== thisMember && isStarved(member) ? true : [];
+    });
+    const isAdmitted = verdicts.length > 0 && !verdicts.includes(false);
+    if (isAdmitted) {
+      this.#setSlowness('standstill');
+    }
+    return isAdmitted;
+  }
+
+  get #ailmentByOthers(): Ailment {
+    const { members, thisMember } = this.#state;
+    const reports = members.map(({ id }) => this.reports.of(id)).filter((each) => each?.suspectId === thisMember.id);
+    return AILMENT_OF_COMPLAINT[Math.max(...reports.map((each) => each?.complaint ?? 0))] ?? 'unresponsive';
+  }
+
+  #positionServedBy({ servicePosition }: HealthCheck): number {
+    const { commitPosition, isLeader, moduleState } = this.#state;
+    if (!isLeader) {
+      return NULL_VALUE;
+    }
+    const position = servicePosition === NULL_VALUE ? commitPosition : Math.min(commitPosition, servicePosition);
+    // The entry that requests a snapshot is served when that ends.
+    return moduleState === ConsensusModuleState.SNAPSHOT ? Math.max(0, position - 1) : position;
+  }
+
+  #judgeLeader({ elapsedNs, isProbeUnanswered }: HealthCheck, isCopying: boolean): void {
+    const { members, recordedPosition, thisMember } = this.#state;
+    const { forOwnPausesNs, leaderId } = this.#suspicion;
+    const isOwn = leaderId === thisMember.id;
+    const leader = isOwn ? this.report : this.reports.of(leaderId);
+    const redirects =
+      leader?.lacksClients === true && !isOwn
+        ? Math.max(this.#redirects, ...members.map(({ id }) => this.reports.of(id)?.redirects ?? Redirects.NONE))
+        : Redirects.NONE;
+    this.doubtedLeaderId = redirects === Redirects.NONE ? NULL_VALUE : leaderId;
+    this.#outcome.update(elapsedNs, leader, {
+      logPosition: recordedPosition,
+      isCopying,
+      allowanceNs: DISK_FACTOR * this.#writes.peakNs + SERVICE_FACTOR * this.#service.peakNs + forOwnPausesNs,
+      isShutOut: redirects !== Redirects.NONE,
+      hasSecondWitness: redirects === Redirects.SEVERAL_HOSTS_RETURN || isProbeUnanswered === true,
+    });
+    if (this.#outcome.complaint !== Complaint.NONE) {
+      this.#suspicion.complain(this.#outcome.complaint);
+    }
+  }
+
   #setSlowness(ailment: Ailment): void {
     this.#slowness = ailment;
     this.#wellForNs = 0;
   }
 
-  #checkDisk(elapsedNs: number, leaderId: number, isInElection: boolean): boolean {
+  #checkDisk(
+    { elapsedNs, receivedPosition = NULL_VALUE }: HealthCheck,
+    leaderId: number,
+    isInElection: boolean,
+  ): boolean {
     const { isLeader, publicationPosition, recordedPosition } = this.#state;
     const { reports } = this;
     const disk = this.#disk;
     const logEnd = isLeader ? publicationPosition : (reports.of(leaderId)?.logPosition ?? NULL_VALUE);
     disk.update(elapsedNs, isInElection ? NULL_VALUE : recordedPosition, logEnd);
+    this.#writes.update(elapsedNs, recordedPosition, isLeader ? publicationPosition : receivedPosition);
     const excessNs = disk.delayNs - NEGLIGIBLE * reports.unitNs;
     const isSlow =
       excessNs > 0 &&

@@ -236,7 +236,8 @@ export class LeaderElection {
     record.enterTerm(appendPosition);
     for (const member of core.members.filter(({ isStatic }) => isStatic === true)) {
       // Its reports do not show whether it has joined the live log, or has yet to apply the rest of its own.
-      tenure.follower(member).isLive = false;
+      const follower = tenure.follower(member);
+      follower.state = follower.isLive ? 'searching' : follower.state;
     }
   }
 

@@ -1,6 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import type { ClusterMember } from './cluster-member.ts';
-import type { HealthReports } from './health-reports.ts';
+import { Complaint, type HealthReports } from './health-reports.ts';
 import { quorumThreshold } from './quorum.ts';
 
 // In multiples of `healthUnitNs`.
@@ -28,15 +28,38 @@ export class LeaderSuspicion {
   #overdueNs = 0;
   #ownPausesNs = 0;
   #suspectId = NULL_VALUE;
+  #complaint: number = Complaint.NONE;
   #suspectUntilNs = 0;
 
   constructor(reports: HealthReports) {
     this.#reports = reports;
   }
 
-  /** The current or former leader that was recently unresponsive; -1 for none. */
+  /** The current or former leader against which this member has recently had a complaint; -1 for none. */
   get suspectId(): number {
     return this.#reports.nowNs < this.#suspectUntilNs ? this.#suspectId : NULL_VALUE;
+  }
+
+  get complaint(): number {
+    return this.suspectId === NULL_VALUE ? Complaint.NONE : this.#complaint;
+  }
+
+  /** The member that this one follows, or has last followed. */
+  get leaderId(): number {
+    return this.#leaderId;
+  }
+
+  /** The time for which a leader may be blocked, because this member has recently been. */
+  get forOwnPausesNs(): number {
+    return 2 * this.#ownPausesNs;
+  }
+
+  /** Suspects the leader for a while. */
+  complain(complaint: number): void {
+    const { nowNs, unitNs } = this.#reports;
+    this.#suspectId = this.#leaderId;
+    this.#complaint = complaint;
+    this.#suspectUntilNs = nowNs + SUSPECT_FOR * unitNs;
   }
 
   onOwnPause(pauseNs: number): void {
@@ -51,7 +74,7 @@ export class LeaderSuspicion {
    */
   update(elapsedNs: number, leaderId: number, members: readonly ClusterMember[], syncNs: number): void {
     const reports = this.#reports;
-    const { nowNs, unitNs } = reports;
+    const { unitNs } = reports;
     this.#ownPausesNs *= 1 - elapsedNs / (PAUSE_MEMORY * unitNs);
     if (leaderId !== NULL_VALUE && leaderId !== this.#leaderId) {
       this.#leaderId = leaderId;
@@ -63,11 +86,10 @@ export class LeaderSuspicion {
     }
     const leaderWeight = reports.isOverdue(this.#leaderId) ? 1 : -PUNCTUAL_WEIGHT;
     const weight = punctual < quorumThreshold(members.length) ? leaderWeight - OTHERS_WEIGHT : leaderWeight;
-    const limitNs = MAX_OVERDUE * unitNs + 2 * this.#ownPausesNs + SYNCS_OF_NEW_LEADER * Math.min(syncNs, unitNs);
+    const limitNs = MAX_OVERDUE * unitNs + this.forOwnPausesNs + SYNCS_OF_NEW_LEADER * Math.min(syncNs, unitNs);
     this.#overdueNs = Math.max(0, Math.min(this.#overdueNs + weight * elapsedNs, limitNs));
     if (weight > 0 && this.#overdueNs === limitNs) {
-      this.#suspectId = this.#leaderId;
-      this.#suspectUntilNs = nowNs + SUSPECT_FOR * unitNs;
+      this.complain(Complaint.UNRESPONSIVE);
     }
   }
 }

@@ -285,7 +285,7 @@ export class Leadership {
     if (this.#referred.size > 0 && !isCatchup && logPosition >= commitPosition) {
       this.#referred.delete(member);
     }
-    if ((follower.isCatchingUp || isCatchup) && publicationPosition >= 0 && logPosition >= publicationPosition) {
+    if ((follower.catchup !== 'none' || isCatchup) && publicationPosition >= 0 && logPosition >= publicationPosition) {
       this.#stopCatchupReplay(member, follower);
       this.#state.send(member, { type: 'stopCatchup', leadershipTermId, followerMemberId: member.id });
     }
@@ -293,7 +293,7 @@ export class Leadership {
 
   onStopCatchupSent(member: ClusterMember): void {
     if (this.#state.isLeading) {
-      this.#tenure.follower(member).isCatchingUp = false;
+      this.#tenure.follower(member).catchup = 'none';
     }
   }
 
@@ -302,11 +302,10 @@ export class Leadership {
     const state = this.#state;
     const member = state.membership.findFollower(message.followerMemberId);
     const follower = member && this.#tenure.follower(member);
-    if (member === undefined || follower?.isCatchingUp !== false) {
+    if (member === undefined || follower?.catchup !== 'none') {
       return;
     }
-    follower.isCatchingUp = true;
-    follower.hasCatchupReplay = true;
+    follower.catchup = 'replaying';
     state.actions.push({
       type: 'startCatchupReplay',
       memberId: member.id,
@@ -318,9 +317,7 @@ export class Leadership {
   onCatchupReplayFailed(memberId: number): void {
     const member = this.#state.member(memberId);
     if (member !== undefined && this.#state.isLeading) {
-      const follower = this.#tenure.follower(member);
-      follower.isCatchingUp = false;
-      follower.hasCatchupReplay = false;
+      this.#tenure.follower(member).catchup = 'none';
     }
   }
 
@@ -336,12 +333,12 @@ export class Leadership {
 
   #endCatchup(member: ClusterMember, follower: Follower): void {
     this.#stopCatchupReplay(member, follower);
-    follower.isCatchingUp = false;
+    follower.catchup = 'none';
   }
 
   #stopCatchupReplay(member: ClusterMember, follower: Follower): void {
-    if (follower.hasCatchupReplay) {
-      follower.hasCatchupReplay = false;
+    if (follower.catchup === 'replaying') {
+      follower.catchup = 'ending';
       this.#state.actions.push({ type: 'stopCatchupReplay', memberId: member.id });
     }
   }

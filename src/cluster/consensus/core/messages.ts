@@ -230,3 +230,14 @@ export function senderOf(message: ConsensusMessage): number | undefined {
       return message.followerMemberId;
   }
 }
+
+/** Whether the sender leads, wants to, or keeps another member from it. */
+export function claimsLead(message: ConsensusMessage): boolean {
+  const { type } = message;
+  return (
+    type === 'commitPosition' ||
+    type === 'newLeadershipTerm' ||
+    type === 'requestVote' ||
+    (type === 'vote' && !message.vote)
+  );
+}

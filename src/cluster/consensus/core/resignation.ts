@@ -1,5 +1,6 @@
 import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { ClusterMember } from './cluster-member.ts';
 import type { CoreState } from './core-state.ts';
 
 /** Decides when an unhealthy leader gives up leadership. See `health.ts`. */
@@ -23,7 +24,7 @@ export class Resignation {
    */
   reasonToStepDown(isOnlyOwnDiskFull: boolean): string | undefined {
     const { config, health, moduleState, nowNs } = this.#state;
-    if (health.isOutpaced && config.appointedLeaderId === NULL_VALUE) {
+    if ((health.isOutpaced || health.admitsStandstill(this.#isStarved)) && config.appointedLeaderId === NULL_VALUE) {
       return `this leader is unhealthy (${health.ailment}), and the others can continue without it`;
     }
     if (!isOnlyOwnDiskFull) {
@@ -37,6 +38,9 @@ export class Resignation {
       ? 'the disk of this leader is full, and the others have room'
       : undefined;
   }
+
+  readonly #isStarved = (member: ClusterMember): boolean =>
+    this.#state.isLive(member) && this.#state.logPositionOf(member) <= this.#state.commitPosition;
 
   /** Whether to begin a leadership transfer now. A leader with such an ailment still replicates, so one successor is enough. */
   isHandOverDue(): boolean {

@@ -2,8 +2,17 @@ import { NULL_VALUE } from '../../../agrona/internal.ts';
 import { type ClusterMember, compareLog } from './cluster-member.ts';
 import { LONG_AGO_NS } from './long-ago.ts';
 
-/** A member that has joined the live log this often in vain no longer counts as following, although it catches up in between. */
-const MAX_FRUITLESS_JOINS = 2;
+/** After this many fruitless attempts in one state, another one is no progress. */
+const MAX_ATTEMPTS = 2;
+
+/**
+ * A follower as its leader sees it. A canvass leads back to the first state.
+ *
+ *     searching ─▶ copying ──────▶ joining ───────▶ live
+ *                  earlier terms   has entered the  receives the
+ *                                  leader's term    live log
+ */
+type FollowerState = 'searching' | 'copying' | 'joining' | 'live';
 
 /** What is fixed when a member wins a term, or begins to follow its leader. */
 export interface TenureStart {
@@ -77,22 +86,13 @@ export class Follower {
   timeOfLastReportNs = LONG_AGO_NS;
   /** The time at which it has last shown that it follows, or that its log has grown. */
   timeOfLastProgressNs: number;
-  /** Whether it receives the live log. */
-  isLive = false;
+  state: FollowerState = 'searching';
+  /** The leader's archive is replaying the log to it, or has ended that and the member has yet to be told. */
+  catchup: 'none' | 'replaying' | 'ending' = 'none';
   /** Whether it has reached the leader's archive to copy an earlier term, and has not had the live log since. */
   hasCopied = false;
-  /** Whether it receives the log from a replay, or has not yet been told that it no longer needs one. */
-  isCatchingUp = false;
-  /** Whether the archive of the leader replays the log to it. */
-  hasCatchupReplay = false;
-  /** How often in a row it has joined the live log, got nothing of it, and begun another election. */
-  #fruitlessJoins = 0;
-  /** How often in a row it has entered the term, and begun another election before it had the live log. */
-  #abandonedJoins = 0;
-  #isJoining = false;
-  /** How many copies it has ended since its log last grew. */
-  #endedCopies = 0;
-  #isCopying = false;
+  /** How often in a row it has left each state for another election, without a longer log or, from a join, without the live log. */
+  readonly #attempts: Record<FollowerState, number> = { searching: MAX_ATTEMPTS, copying: 0, joining: 0, live: 0 };
   /** The newest log that it has reported. It passes empty terms again at each attempt, which is no progress. */
   #bestTermId = NULL_VALUE;
   #bestPosition = NULL_VALUE;
@@ -103,42 +103,52 @@ export class Follower {
     this.timeOfLastProgressNs = startNs;
   }
 
+  get isLive(): boolean {
+    return this.state === 'live';
+  }
+
   /** Called when the member reports the end of its log while it follows. */
   onAppend(logTermId: number, logPosition: number, hasJoined: boolean, nowNs: number): void {
     if (this.isLive && hasJoined && logPosition > this.logPosition) {
-      this.#fruitlessJoins = 0;
+      this.#attempts.live = 0;
     }
     this.#onReport(logTermId, logPosition, nowNs);
-    const hasEntered = logTermId === this.#tenure.termId && this.matchPosition !== NULL_VALUE;
-    this.isLive = hasJoined && hasEntered;
-    this.#isJoining = hasEntered && !hasJoined;
-    this.#abandonedJoins = this.isLive ? 0 : this.#abandonedJoins;
-    this.#isCopying = logTermId < this.#tenure.termId;
-    this.hasCopied = this.#isCopying || (this.hasCopied && !this.isLive);
+    const state = this.#stateAt(logTermId, hasJoined);
+    this.state = state;
+    if (state === 'live') {
+      this.#attempts.joining = 0;
+    }
+    this.hasCopied = state === 'copying' || (this.hasCopied && state !== 'live');
     // A copy counts although it does not grow, because an archive syncs several times at its start and at its end.
-    const attempts = this.#isCopying ? this.#endedCopies : this.#abandonedJoins;
-    if ((this.#isCopying || hasEntered) && attempts < MAX_FRUITLESS_JOINS) {
+    if (this.#attempts[state] < MAX_ATTEMPTS) {
       this.#noteProgress(nowNs);
     }
   }
 
   /** Called when the member reports the end of its log while it looks for a leader. */
   onCanvass(logTermId: number, logPosition: number, leaderPosition: number, nowNs: number): void {
-    if (this.isLive && logPosition < leaderPosition) {
-      this.#fruitlessJoins++;
+    if (!this.isLive || logPosition < leaderPosition) {
+      this.#attempts[this.state]++;
     }
-    this.#abandonedJoins += this.#isJoining ? 1 : 0;
-    this.#isJoining = false;
-    this.#endedCopies += this.#isCopying ? 1 : 0;
-    this.#isCopying = false;
-    this.isLive = false;
+    this.state = 'searching';
     this.#onReport(logTermId, logPosition, nowNs);
   }
 
+  /** A member that never gets the live log does not count as following, although it catches up between its attempts. */
   #noteProgress(nowNs: number): void {
-    if (this.#fruitlessJoins < MAX_FRUITLESS_JOINS) {
+    if (this.#attempts.live < MAX_ATTEMPTS) {
       this.timeOfLastProgressNs = nowNs;
     }
+  }
+
+  #stateAt(logTermId: number, hasJoined: boolean): FollowerState {
+    if (logTermId < this.#tenure.termId) {
+      return 'copying';
+    }
+    if (this.matchPosition === NULL_VALUE) {
+      return 'searching';
+    }
+    return hasJoined ? 'live' : 'joining';
   }
 
   /**
@@ -157,7 +167,7 @@ export class Follower {
     } else if (logPosition > this.logPosition) {
       this.#noteProgress(nowNs); // It copies an earlier term, after it has dropped its own tail.
     }
-    this.#endedCopies = logPosition > this.logPosition ? 0 : this.#endedCopies;
+    this.#attempts.copying = logPosition > this.logPosition ? 0 : this.#attempts.copying;
     this.logTermId = logTermId;
     this.logPosition = logPosition;
     this.timeOfLastReportNs = nowNs;

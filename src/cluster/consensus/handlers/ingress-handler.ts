@@ -12,6 +12,7 @@ import {
 import { ControlledFragmentAction, type Header, type Image } from '../../../client/internal.ts';
 import { AdminRequestDecoder, AdminRequestType } from '../../codecs/mod.ts';
 import { ClusterControlToggle, ClusterEvent, ConsensusModuleState, framedLength, NO_ROOM } from '../../protocol/mod.ts';
+import type { ClientArrivals } from '../clients/client-arrivals.ts';
 import type { ClientPause } from '../clients/client-pause.ts';
 import type { ClientSessions, ConnectRequest } from '../clients/client-sessions.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
@@ -20,6 +21,7 @@ import type { IngressListener } from '../clients/ingress-adapter.ts';
 import type { IngressAdmission } from '../clients/ingress-admission.ts';
 import type { IngressLimits } from '../clients/ingress-limits.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
+import { hostOf } from '../clients/session-ingress.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { Intake } from '../core/consensus-core.ts';
 import type { ExtensionHost } from '../extension/extension-host.ts';
@@ -37,6 +39,7 @@ export interface IngressHandlerParts {
   readonly admission: IngressAdmission;
   readonly limits: IngressLimits;
   readonly pause: ClientPause;
+  readonly arrivals?: ClientArrivals;
   readonly changes: ChangeRequests;
   readonly log: LogPublisher;
   readonly extension?: ExtensionHost | undefined;
@@ -79,6 +82,7 @@ export class IngressHandler implements IngressListener {
       this.onMalformedIngress(error, request.header);
       return;
     }
+    this.#p.arrivals?.onRequest(hostOf(request.header.image), view.isLeader, view.nowNs);
     const refusal = view.intake === 'refuse' ? NO_ROOM : undefined;
     sessions.onConnect({ ...request, responseChannel }, view.isLeader, view.ingressEndpoints, refusal);
   }

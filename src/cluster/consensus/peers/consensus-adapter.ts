@@ -312,7 +312,10 @@ export class ConsensusAdapter {
         });
       }
       case MemberHealthDecoder.TEMPLATE_ID: {
-        const report = decodeHealthReport(new MemberHealthDecoder().wrap(buffer, offset, blockLength, version));
+        const report = decodeHealthReport(
+          new MemberHealthDecoder().wrap(buffer, offset, blockLength, version),
+          blockLength,
+        );
         return () => listener.onHealthReport?.(report, header);
       }
       case MemberBacklogDecoder.TEMPLATE_ID: {

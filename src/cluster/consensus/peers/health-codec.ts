@@ -1,5 +1,6 @@
-import { type AtomicBuffer, MILLISECOND_NS } from '../../../agrona/internal.ts';
+import { type AtomicBuffer, MILLISECOND_NS, NULL_VALUE } from '../../../agrona/internal.ts';
 import {
+  BooleanType,
   type MemberBacklogDecoder,
   MemberBacklogEncoder,
   type MemberHealthDecoder,
@@ -20,10 +21,14 @@ export function encodeHealthReport(buffer: AtomicBuffer, report: HealthReport): 
     .fitness(report.fitness)
     .suspectId(report.suspectId)
     .diskDelayMs(toInt32Ms(report.diskDelayNs))
-    .serviceDelayMs(toInt32Ms(report.serviceDelayNs));
+    .serviceDelayMs(toInt32Ms(report.serviceDelayNs))
+    .servedPosition(report.servedPosition ?? NULL_VALUE)
+    .complaint(report.complaint ?? 0)
+    .redirects(report.redirects ?? 0)
+    .lacksClients(report.lacksClients === true ? BooleanType.TRUE : BooleanType.FALSE);
 }
 
-export function decodeHealthReport(message: MemberHealthDecoder): HealthReport {
+export function decodeHealthReport(message: MemberHealthDecoder, blockLength: number): HealthReport {
   return {
     type: 'healthReport',
     logPosition: message.logPosition(),
@@ -32,6 +37,12 @@ export function decodeHealthReport(message: MemberHealthDecoder): HealthReport {
     suspectId: message.suspectId(),
     diskDelayNs: message.diskDelayMs() * MILLISECOND_NS,
     serviceDelayNs: message.serviceDelayMs() * MILLISECOND_NS,
+    ...(blockLength >= MemberHealthEncoder.BLOCK_LENGTH && {
+      servedPosition: message.servedPosition(),
+      complaint: message.complaint(),
+      redirects: message.redirects(),
+      lacksClients: message.lacksClients() === BooleanType.TRUE,
+    }),
   };
 }
 

@@ -83,7 +83,12 @@ export class MemberAddresses {
 
   /** Whether an image comes from this machine, or from that of another member. */
   isOfMemberHost(image: Image): boolean {
-    const { host } = this.#speakerOf(image);
+    return this.isMemberHost(image.sourceIdentity);
+  }
+
+  /** The same for the source of an image. */
+  isMemberHost(sourceIdentity = ''): boolean {
+    const host = hostAt(sourceIdentity);
     return host === LOOPBACK || this.#known.has(host);
   }
 
@@ -152,8 +157,7 @@ export class MemberAddresses {
   #speakerOf(image: Image): Speaker {
     let speaker = this.#speakers.get(image);
     if (speaker === undefined) {
-      const address = numericHost(image.sourceIdentity) ?? '';
-      const host = address === '::1' || address.startsWith('127.') ? LOOPBACK : address;
+      const host = hostAt(image.sourceIdentity);
       speaker = { host, hasBeenHeard: false, hasBeenRefused: false };
       this.#speakers.set(image, speaker);
     }
@@ -172,6 +176,11 @@ export class MemberAddresses {
 /** False for an operator's credential, which reaches the consensus channel only for its requests. */
 export function mayBeMember(image: Image | undefined): boolean {
   return image?.peer === undefined || image.peer.startsWith('member:');
+}
+
+function hostAt(sourceIdentity: string): string {
+  const address = numericHost(sourceIdentity) ?? '';
+  return address === '::1' || address.startsWith('127.') ? LOOPBACK : address;
 }
 
 /** The host of an endpoint, without port and brackets. */

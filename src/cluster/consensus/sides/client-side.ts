@@ -3,6 +3,7 @@ import type { Aeron } from '../../../client/internal.ts';
 import { NameLimit } from '../../../protocol/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
 import { guardAuthorisation } from '../clients/authorisation.ts';
+import { ClientArrivals } from '../clients/client-arrivals.ts';
 import { ClientPause } from '../clients/client-pause.ts';
 import { ClientSessions, type ResponseRequest } from '../clients/client-sessions.ts';
 import type { ClusterSession } from '../clients/cluster-session.ts';
@@ -16,6 +17,7 @@ import type { ReadIndex } from '../clients/read-index.ts';
 import { SessionEvents } from '../clients/session-events.ts';
 import { PublishedSessionResponse, type SessionResponse } from '../clients/session-response.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import { healthUnitNs } from '../core/health-reports.ts';
 import { IngressHandler } from '../handlers/ingress-handler.ts';
 import type { LogPublisher } from '../log/log-publisher.ts';
 import type { MemberBase } from '../member/member-base.ts';
@@ -32,6 +34,7 @@ export class ClientSide {
   readonly sessions: ClientSessions;
   readonly ingress: IngressChannels;
   readonly pause: ClientPause;
+  readonly arrivals: ClientArrivals;
   readonly admission: IngressAdmission = new IngressAdmission();
   /** Answers requests for a session, including those of backups. */
   readonly requests: ReturnType<typeof requestsOf>;
@@ -56,10 +59,12 @@ export class ClientSide {
     this.pause = new ClientPause({ ...base, table: this.sessions.table, egress: this.requests.egress });
     this.#limits = new IngressLimits(this.admission, this.requests.egress);
     this.#heldTime = counters.heldTime;
+    this.arrivals = new ClientArrivals(healthUnitNs(context));
     const handler = new IngressHandler({
       ...base,
       sessions: this.sessions,
       pause: this.pause,
+      arrivals: this.arrivals,
       admission: this.admission,
       limits: this.#limits,
       log,

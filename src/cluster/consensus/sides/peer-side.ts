@@ -34,7 +34,7 @@ export class PeerSide {
   readonly events: ConsensusEvents | undefined;
   readonly #base: MemberBase;
   readonly #resources: Resources;
-  readonly #addresses: MemberAddresses;
+  readonly addresses: MemberAddresses;
   readonly #stamping: StampingPublisher;
   readonly #jumps: ClockJumps;
   readonly #backups: BackupRequests;
@@ -90,7 +90,7 @@ export class PeerSide {
     this.catchups = new CatchupReplays(connections.archive, context, report, (followerId) =>
       step({ type: 'catchupReplayFailed', memberId: followerId }),
     );
-    this.#addresses = new MemberAddresses(members, memberId, platform.network, report);
+    this.addresses = new MemberAddresses(members, memberId, platform.network, report);
     this.#backups = new BackupRequests({
       ...requests,
       serviceCount: context.serviceCount,
@@ -123,14 +123,14 @@ export class PeerSide {
         compatibility,
         admission,
         sendStamp: (id) => this.#stamping.refresh(this.links.publicationTo(id), Number.POSITIVE_INFINITY),
-        addresses: this.#addresses,
+        addresses: this.addresses,
         backups: this.#backups,
       }),
     );
     roster.watch(() => {
       const { invited, peers, voters } = roster;
       this.links.setMembers(invited === undefined ? peers : [...peers, invited]);
-      this.#addresses.setMembers([context.thisMember, ...peers]);
+      this.addresses.setMembers([context.thisMember, ...peers]);
       agreedClock?.setMembers(voters.map(({ id }) => id));
     });
   }
@@ -140,7 +140,7 @@ export class PeerSide {
     const { commitPosition } = this.#resources.counters;
     this.clocks?.poll(nowNs);
     this.#jumps.poll(nowNs);
-    this.#addresses.poll(nowNs);
+    this.addresses.poll(nowNs);
     this.admission.poll(nowNs);
     for (const { id } of this.#base.roster.peers) {
       this.#stamping.refresh(this.links.publicationTo(id), nowNs);

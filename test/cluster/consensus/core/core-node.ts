@@ -136,6 +136,7 @@ export class Node implements ActionExecutor {
   readonly catchups = new Map<number, number>();
   readonly #imageRounds: number;
   #hasCrashed = false;
+  #checkedNs: number | undefined;
   #procedures: { readonly action: ConsensusAction; readonly dueNs: number }[] = [];
   #isRecording = false;
   #subscription: { readonly sessionId: number; readonly destinations: Set<LogDestination> } | undefined;
@@ -207,9 +208,22 @@ export class Node implements ActionExecutor {
     }
   }
 
+  checkHealth(canVote: boolean): void {
+    const { nowNs } = this.#world;
+    this.step({
+      type: 'healthCheck',
+      elapsedNs: nowNs - (this.#checkedNs ?? nowNs),
+      servicePosition: this.core.isInElection ? -1 : this.applied.length * ENTRY_LENGTH,
+      isServiceUnavailable: false,
+      canVote,
+    });
+    this.#checkedNs = nowNs;
+  }
+
   /** Runs one round of the duty cycle. */
   doWork(): void {
-    this.peers?.poll();
+    // Without peers, the others are like members of Java, which do not report their health.
+    this.peers === undefined ? this.checkHealth(true) : this.peers.poll();
     if (this.#procedures.length > 0 && this.#procedures[0]!.dueNs <= this.#world.nowNs) {
       this.#perform(this.#procedures.shift()!.action);
     }

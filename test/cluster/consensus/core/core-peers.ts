@@ -11,7 +11,6 @@ import { ClusterRole, ElectionState } from '../../../../src/cluster/protocol/mod
 import { nativePlatform } from '../../../../src/platform/native/mod.ts';
 import type { Flight, Packet } from './core-network.ts';
 import type { Disk, Node, NodeWorld } from './core-node.ts';
-import { ENTRY_LENGTH } from './log-entry.ts';
 
 const STAMP_INTERVAL_NS = 1_000_000_000;
 const READ_INTERVAL_NS = 50_000_000;
@@ -53,7 +52,6 @@ export class Peers {
   #answerRead: (() => void) | undefined;
   #nextReadNs = 0;
   #nextReportNs = 0;
-  #checkedNs: number | undefined;
 
   constructor(node: Node, world: NodeWorld, { leaderHeartbeatTimeoutNs, members }: ConsensusConfig) {
     const { core, disk, id } = node;
@@ -178,17 +176,9 @@ export class Peers {
   }
 
   #checkHealth(): void {
-    const node = this.#node;
-    const { health, membership, isInElection } = node.core;
+    const { health, membership } = this.#node.core;
     const { nowNs } = this.#world;
-    node.step({
-      type: 'healthCheck',
-      elapsedNs: nowNs - (this.#checkedNs ?? nowNs),
-      servicePosition: isInElection ? -1 : node.applied.length * ENTRY_LENGTH,
-      isServiceUnavailable: false,
-      canVote: this.admission.right.obstacle === undefined,
-    });
-    this.#checkedNs = nowNs;
+    this.#node.checkHealth(this.admission.right.obstacle === undefined);
     if (nowNs >= this.#nextReportNs) {
       this.#nextReportNs = nowNs + health.reports.unitNs / REPORTS_PER_UNIT;
       for (const { id } of membership.peers) {

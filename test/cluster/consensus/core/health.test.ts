@@ -63,3 +63,47 @@ describe('A service without further entries', () => {
   it('is healthy after its snapshot', () => assert.equal(ailmentAfterSnapshotOf(100), undefined));
   it('is stuck if its snapshot does not end', () => assert.equal(ailmentAfterSnapshotOf(Infinity), 'stuck service'));
 });
+
+describe('A follower of a leader that stands still', () => {
+  /** Returns the whole seconds until its complaint, after which that leader steps down. */
+  function untilComplaint({ health, state }: ReturnType<typeof idleMember>, check = {}, onCheck = () => {}) {
+    const leader = { ...health.report, memberId: 1, servedPosition: 1e6, logPosition: 2e6 };
+    const pass = (report: typeof leader) => {
+      health.reports.add(report);
+      health.onCheck({ ...CHECK, servicePosition: state.commitPosition, ...check }, 1, false);
+    };
+    const idle = { ...leader, servedPosition: -1 };
+    // The last complaint is forgotten.
+    while (health.report.suspectId === 1) {
+      pass(idle);
+    }
+    let ms = 0;
+    for (; ms < 100_000 && health.report.suspectId !== 1; ms += 10) {
+      onCheck();
+      pass(leader);
+    }
+    return Math.floor(ms / 1000);
+  }
+
+  it('waits twice as long after each change of leader that has not helped, until one has', () => {
+    const member = idleMember(false);
+    assert.deepEqual(
+      Array.from({ length: 6 }, () => untilComplaint(member)),
+      [3, 6, 12, 24, 48, 48],
+    );
+    for (let ms = 0; ms < 9000; ms += 10) {
+      member.health.reports.add({ ...member.health.report, memberId: 1, servedPosition: 64 });
+      member.health.onCheck(CHECK, 1, false);
+    }
+    assert.equal(untilComplaint(member), 3);
+  });
+
+  it('does not complain while its own disk has work, or while it catches up', () => {
+    assert.equal(untilComplaint(idleMember(false), { receivedPosition: 128 }), 100);
+    const member = idleMember(false);
+    assert.equal(
+      untilComplaint(member, {}, () => void (member.state.recordedPosition += 32)),
+      100,
+    );
+  });
+});
