@@ -27,5 +27,14 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
     await passes(graySuite, 7198, 'fault: slowness', 'fault: starved');
   });
 
+  for (const [seed, ...kinds] of [
+    [280221, 'closed ports', 'cut path'], // No client reaches the leader.
+    [280286, 'lost long packets', 'slow syncs'],
+  ] as const) {
+    it(`with a leader that has several faults: ${kinds.join(', ')}`, async () => {
+      await passes(graySuite, seed, ...kinds.map((kind) => `fault: ${kind}`));
+    });
+  }
+
   itPassesSeeds(graySuite);
 });

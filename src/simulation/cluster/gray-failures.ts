@@ -2,14 +2,17 @@ import { formatDuration, MILLISECOND_NS, SECOND_NS } from '../../agrona/internal
 import type { ClusterClientProgram } from './cluster-client-program.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { raiseFirewall } from './firewall.ts';
+import { injectLinkFault } from './member-faults.ts';
 import type { OperatedMember } from './operated-member.ts';
-import type { GrayFailure } from './scenario.ts';
+import type { Firewall, GrayFailure, MemberFault } from './scenario.ts';
 import { slowDown } from './slowness.ts';
 
 /** The time for which the cluster is observed after the last failure. It outlasts the memory of an ailment. */
 const OBSERVED_NS = 20 * SECOND_NS;
 /** The longest time without an answer. It includes the 4 s for which a client waits for the answer to a lost request. */
 const MAX_OUTAGE_NS = 10 * SECOND_NS;
+/** A client that is cut off from its leader waits this long for a new one, and only then asks other members. */
+const NEW_LEADER_WAIT_NS = 5 * SECOND_NS;
 /** On slow links and disks, a failover may take this many latencies and syncs more. */
 const LATENCIES_PER_OUTAGE = 100;
 const SYNCS_PER_OUTAGE = 40;
@@ -37,7 +40,9 @@ export class GrayFailures {
     this.#members = members;
     this.#clients = clients;
     const { latencyNs = 0, syncLatencyNs = 0 } = stage.scenario.slowness ?? {};
-    this.#maxOutageNs = MAX_OUTAGE_NS + LATENCIES_PER_OUTAGE * latencyNs + SYNCS_PER_OUTAGE * syncLatencyNs;
+    const faults = stage.scenario.grayFailures?.flatMap(({ combination = [] }) => combination) ?? [];
+    const waitNs = faults.some((fault) => 'peers' in fault && fault.hitsClients) ? NEW_LEADER_WAIT_NS : 0;
+    this.#maxOutageNs = MAX_OUTAGE_NS + waitNs + LATENCIES_PER_OUTAGE * latencyNs + SYNCS_PER_OUTAGE * syncLatencyNs;
   }
 
   begin(failures: readonly GrayFailure[]): void {
@@ -66,16 +71,27 @@ export class GrayFailures {
     }
   }
 
-  #inject({ firewall, kind, isOfLeader, severity }: GrayFailure): void {
-    const { story, world } = this.#stage;
+  #inject(failure: GrayFailure): void {
     const healthy = this.#members.filter((each) => !this.#sick.includes(each));
-    const member = healthy.find(({ isLeader }) => isLeader === isOfLeader) ?? healthy[0]!;
+    const member = healthy.find(({ isLeader }) => isLeader === failure.isOfLeader) ?? healthy[0]!;
+    this.#sick.push(member);
+    for (const fault of failure.combination ?? [failure]) {
+      this.#afflict(member, fault, failure.firewall);
+    }
+  }
+
+  #afflict(member: OperatedMember, fault: MemberFault, firewall: Firewall | undefined): void {
+    const { story, world } = this.#stage;
+    const { kind, severity } = fault;
     const { name } = member.scenario;
     const others = this.#members.filter((each) => each !== member).map(({ scenario }) => scenario.name);
     const someOthers = severity < 0.5 ? others.slice(0, others.length / 2) : others;
-    this.#sick.push(member);
     story.tell(`gray failure of ${name}: ${kind}, severity ${severity.toFixed(2)}`);
     story.visit(`fault: ${kind}`);
+    if ('peers' in fault) {
+      const clients = this.#clients.map(({ scenario }) => scenario.name);
+      injectLinkFault(world, fault, name, others, clients);
+    }
     switch (kind) {
       case 'hung syncs':
         member.breakDisk({ syncLatencyNs: FOREVER_NS }, false);
@@ -120,8 +136,9 @@ export class GrayFailures {
     const { story, world } = this.#stage;
     this.isOver = true;
     story.tell(`the longest outage was ${formatDuration(this.#longestOutageNs)}`);
-    story.visit(`longest outage: up to ${Math.ceil(this.#longestOutageNs / SECOND_NS)} s`);
-    world.setLinks({ loss: 0, isDown: false, blockedPorts: [] });
+    const setting = this.#endSlowness === undefined ? '' : ' when all are slow';
+    story.visit(`longest outage${setting}: up to ${Math.ceil(this.#longestOutageNs / SECOND_NS)} s`);
+    world.setLinks({ loss: 0, isDown: false, blockedPorts: [], mtu: 0 });
     this.#endSlowness?.();
     for (const member of this.#sick) {
       member.repairDisk();

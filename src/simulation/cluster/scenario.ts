@@ -152,7 +152,27 @@ export interface GrayFailure {
   readonly severity: number;
   /** For 'blocked ports'. */
   readonly firewall?: Firewall;
+  /** Faults of the member that strike together, in place of `kind`. */
+  readonly combination?: readonly MemberFault[];
 }
+
+export const LINK_FAULT_KINDS = ['closed ports', 'lost long packets', 'lossy path', 'cut path'] as const;
+
+/** A fault between a member and some of its peers. */
+export interface LinkFault {
+  readonly kind: (typeof LINK_FAULT_KINDS)[number];
+  readonly severity: number;
+  readonly direction: 'from' | 'to' | 'both';
+  /** Bit i selects the i-th of the other members. */
+  readonly peers: number;
+  /** Whether it also affects all clients. */
+  readonly hitsClients: boolean;
+  /** For 'closed ports'. */
+  readonly ports: readonly number[];
+}
+
+/** A fault of a member's disk or CPU, or of its links. */
+export type MemberFault = LinkFault | Pick<GrayFailure, 'kind' | 'severity'>;
 
 export interface LeftOut {
   readonly members: readonly number[];
