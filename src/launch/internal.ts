@@ -58,5 +58,7 @@ export { launchStandbyIn, watchStandby } from './standby-directory.ts';
 
 setDefaultPlatform(nativePlatform);
 
+export { acceptCallsWhileBusy, callBusyThread } from '../threads/mod.ts';
 export { loadAuthenticator } from './authenticator-module.ts';
 export { catchupChannelFor, withNetworkDefaults } from './network-defaults.ts';
+export { abandonNode } from './thread/abandon-node.ts';

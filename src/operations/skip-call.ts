@@ -71,7 +71,7 @@ export async function skipCall({
       if (missing !== reported) {
         reported = missing;
         onProgress?.(
-          `Waiting for ${missing}. A member answers when it starts after a crash in the call: restart it if nothing else does.`,
+          `Waiting for ${missing}. A member with a release or the option module answers when it has interrupted the call: after 30 s, or minutes in a retry. Any member answers when it is killed and restarted. A secured one needs an operator's credentials.`,
         );
       }
     }

@@ -4,6 +4,7 @@
  * Passes options, errors and the locations of modules to other threads, runs long tasks in a process of their own, and measures
  * the heap. It loads nothing of the engine, so a command can start such a process at once.
  */
+export { acceptCallsWhileBusy, callBusyThread } from './busy-thread.ts';
 export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
 export { DirectOutput } from './direct-output.ts';
 export { exitProcess } from './exit.ts';

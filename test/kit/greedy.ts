@@ -37,6 +37,14 @@ export const greedy = defineService({
       }
     },
     exhaustHeap,
+    loop(state) {
+      state.count += 100;
+      for (;;);
+    },
+    sleep(state, seconds: number) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000 * seconds);
+      return ++state.count;
+    },
     exhaustHeapLater: (_state, _input: undefined, context) => context.after('1s', 'exhaust'),
   },
   queries: {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import { MemberDirectory } from '../../src/cluster/files/mod.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { newRunningHandler, runningObserver, watchHandlers } from '../../src/kit/member/handler-watch.ts';
 import { defineService } from '../../src/kit/mod.ts';
@@ -40,7 +41,11 @@ it('A handler that does not return is reported by another thread', () => {
     pass(seconds);
     observer.onEnd?.(undefined, false);
   };
-  const end = watchHandlers(service, running, platform, '/data/slow-0', ['a:9000']);
+  const end = watchHandlers(service, running, platform, {
+    directory: new MemberDirectory(platform.files, '/data/slow-0'),
+    members: ['a:9000'],
+    limitMs: () => 30_000,
+  });
 
   run('quick');
   pass(20);

@@ -16,8 +16,8 @@ for (const [name, datagram, credentials, ends] of [
   ['of a secured member continues despite requests without a key', REQUEST, MEMBER, false],
 ] as const) {
   it(`A hold ${name}`, (t) => {
-    const onRequests = t.mock.fn();
-    const site = new Site({ memberCount: 1, newService: () => new HeldService('it hangs', onRequests) }, credentials);
+    const onSecond = t.mock.fn();
+    const site = new Site({ memberCount: 1, newService: () => new HeldService('it hangs', onSecond) }, credentials);
     assert.equal(site.leader.id, 0);
     const { network } = site.world.host('operator', { addresses: ['10.0.0.50'] }).process('skip').platform;
     const socket = network.openUdp({ bind: SocketAddress.of('10.0.0.50', 0) });
@@ -28,6 +28,9 @@ for (const [name, datagram, credentials, ends] of [
       socket.send(memory, 0, datagram.length, SocketAddress.of('10.0.0.1', port));
       site.pass(SECOND_NS / 10);
     }
-    assert.equal(onRequests.mock.callCount() > 0, ends);
+    assert.equal(
+      onSecond.mock.calls.some((call) => call.arguments[0]),
+      ends,
+    );
   });
 }

@@ -1,8 +1,12 @@
+import { messageOf } from '../../agrona/internal.ts';
+import type { MemberDirectory } from '../../cluster/files/mod.ts';
+import { unguarded } from '../../cluster/service/mod.ts';
+import { abandonNode, acceptCallsWhileBusy, callBusyThread } from '../../launch/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { type CallObserver, isHandlerTitle, placeOf, SKIPPED_CALLS_FILE } from '../host/mod.ts';
+import { type CallObserver, isHandlerTitle, placeOf, readInterruptedCall, SKIPPED_CALLS_FILE } from '../host/mod.ts';
 
-const TITLES_OFFSET = 32;
+const TITLES_OFFSET = 40;
 const TITLES_LENGTH = 256 * 1024;
 const TICK_MS = 1000;
 /**
@@ -12,7 +16,7 @@ const PATIENCE_TICKS = 5;
 
 /**
  * The running handler, in memory shared with the thread that watches it, since a busy thread cannot send messages: the
- * number of the handler, or 0 between two handlers; how many have run; and the position in the log. The titles follow, one per line,
+ * number of the handler, or 0 between two handlers; how many have run; the position in the log and the run within it; and the id of the thread. The titles follow, one per line,
  * because a release may add handlers that the watching thread does not know.
  */
 export type RunningHandler = Float64Array<SharedArrayBuffer>;
@@ -34,6 +38,15 @@ export function runningObserver(running: RunningHandler): CallObserver {
     free = free.subarray(line.length);
     return numbers.set(title, numbers.size + 1).size;
   };
+  running[4] = acceptCallsWhileBusy((runs) => {
+    // The handler may have returned since the watch saw it.
+    if (running[0] !== 0 && running[1] === runs) {
+      running[0] = 0;
+      unguarded(() =>
+        abandonNode(`call ${placeOf(running[2]!, running[3]!)} was interrupted, because it does not return`),
+      );
+    }
+  });
   return {
     onBegin(title, _input, position, run) {
       running[0] = numbers.get(title) ?? add(title);
@@ -47,32 +60,64 @@ export function runningObserver(running: RunningHandler): CallObserver {
   };
 }
 
-/** Logs a warning when a handler does not return. Returns a function that stops the watch. */
+/** What `watchHandlers` needs to know about its member. */
+interface Watched {
+  readonly directory: MemberDirectory;
+  readonly members: readonly string[];
+  /** The time after which a new call is interrupted, in milliseconds. */
+  readonly limitMs: (place: string) => number;
+}
+
+/**
+ * Logs a warning when a handler does not return, and later ends its node with NODE_ENDED. It leaves a call alone that this member has
+ * completed before. Returns a function that stops the watch.
+ */
 export function watchHandlers(
   service: AnyService,
   running: RunningHandler,
-  { scheduler, environment }: Platform,
-  directory: string,
-  members: readonly string[],
-) {
+  platform: Platform,
+  { directory, limitMs, members }: Watched,
+): () => void {
+  const { scheduler, environment } = platform;
   let lastRun = 0;
   let ticks = 0;
+  let endInterruption: Promise<(() => void) | undefined> | undefined;
+  const settle = (): void => {
+    void endInterruption?.then((end) => end?.());
+    endInterruption = undefined;
+  };
   const onTick = () => {
-    const [number, runs, position, run] = running as unknown as [number, number, number, number];
+    const [number, runs, position, run, threadId] = running as unknown as [number, number, number, number, number];
+    const place = placeOf(position, run);
     ticks = number !== 0 && runs === lastRun ? ticks + 1 : 0;
     lastRun = runs;
-    if (ticks === PATIENCE_TICKS) {
+    if (ticks === 0) {
+      settle();
+    } else if (ticks === PATIENCE_TICKS) {
       const titles = new TextDecoder().decode(new Uint8Array(running.buffer, TITLES_OFFSET).slice()).split('\n');
       environment.warn(
         `${titles[number - 1]} of service '${service.name}' has not returned for ${(ticks * TICK_MS) / 1000} s, and blocks this member. ` +
-          `The other members run the same call, also after a restart. If it never returns, run 'aeron skip ${members.join()} ${placeOf(position, run)}', ` +
-          'and meanwhile kill and restart each member that hangs. Only a service without releases can instead be restarted with a ' +
-          `fixed handler, which applies the call. To skip it without the tool, write ${placeOf(position, run)} into a ` +
-          `file ${SKIPPED_CALLS_FILE} in the directory of each member, here ${directory}/${SKIPPED_CALLS_FILE}`,
+          `The other members run the same call, also after a restart. If it never returns, run 'aeron skip ${members.join()} ${place}', ` +
+          `which takes effect when the members interrupt the call, after ${limitMs(place) / 1000} s. Only a service without releases can instead be restarted with a ` +
+          `fixed handler, which applies the call. To skip it without the tool, write ${place} into a ` +
+          `file ${SKIPPED_CALLS_FILE} in the directory of each member, here ${directory.path('skipped-calls')}`,
       );
+    } else if (
+      ticks * TICK_MS === limitMs(place) &&
+      readInterruptedCall(service, directory, platform)?.place === place
+    ) {
+      endInterruption = callBusyThread(threadId, runs).catch((error) => {
+        environment.warn(
+          `call ${place} cannot be interrupted, so kill and restart this member to skip it: ${messageOf(error)}`,
+        );
+        return undefined;
+      });
     }
     tick = scheduler.after(TICK_MS, onTick);
   };
   let tick = scheduler.after(TICK_MS, onTick);
-  return () => tick.cancel();
+  return () => {
+    tick.cancel();
+    settle();
+  };
 }

@@ -11,18 +11,18 @@ const MIN_DATAGRAMS_PER_SECOND = 3;
  */
 export class HeldService implements ClusteredService {
   readonly #reason: string;
-  readonly #onRequests: () => void;
+  readonly #onSecond: (isAsked: boolean) => void;
   #cluster!: Cluster;
   #checkNs = -Infinity;
   #datagrams = 0;
 
   /**
-   * @param onRequests called each second while `aeron skip` is running. The driver owns the port, and only counts these
+   * @param onSecond told each second whether `aeron skip` is running. The driver owns the port, and only counts its
    *   requests: `listenForSkip` checks and answers them.
    */
-  constructor(reason: string, onRequests: () => void) {
+  constructor(reason: string, onSecond: (isAsked: boolean) => void) {
     this.#reason = reason;
-    this.#onRequests = onRequests;
+    this.#onSecond = onSecond;
   }
 
   onStart(cluster: Cluster): void {
@@ -45,9 +45,7 @@ export class HeldService implements ClusteredService {
         (id) => counters.getCounterTypeId(id) === AeronCounters.SKIP_REQUESTS_TYPE_ID,
       );
       const datagrams = counterId < 0 ? 0 : counters.getCounterValue(counterId);
-      if (datagrams - this.#datagrams >= MIN_DATAGRAMS_PER_SECOND) {
-        this.#onRequests();
-      }
+      this.#onSecond(datagrams - this.#datagrams >= MIN_DATAGRAMS_PER_SECOND);
       this.#datagrams = datagrams;
       this.#checkNs = nowNs + SECOND_NS;
     }

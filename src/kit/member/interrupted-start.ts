@@ -22,7 +22,8 @@ export interface Hold {
  *       │    `aeron skip`   ▼
  *       └───────▶ hold the service       if the last start has retried the call in vain
  *
- * The start after a hold always retries, because a member cannot see every fix.
+ * The start after a hold always retries, because a member cannot see every fix. A member that has interrupted the call itself
+ * begins with a hold, and retries after a while, because the call may only be slow.
  */
 export class InterruptedStart {
   readonly #call: InterruptedCall;
@@ -30,6 +31,9 @@ export class InterruptedStart {
   readonly #setup: string;
   readonly #platform: Platform;
   #phase: 'starting' | 'held' | 'running' = 'starting';
+  /** The time at which a hold ends by itself, and whether that has happened. */
+  #retryNs = Number.POSITIVE_INFINITY;
+  #isRetryDue = false;
 
   /** @param setup identifies the code and the memory limit. If it has changed, the call is retried. */
   constructor(call: InterruptedCall, member: StoppedMember, setup: string, platform: Platform) {
@@ -37,6 +41,10 @@ export class InterruptedStart {
     this.#member = member;
     this.#setup = setup;
     this.#platform = platform;
+  }
+
+  get place(): string {
+    return this.#call.place;
   }
 
   /** Called before each launch of the node. Returns undefined if it runs the real service. */
@@ -49,14 +57,21 @@ export class InterruptedStart {
     if (this.#phase === 'starting' && directory.read('retried-call') === `${place} ${attempts} ${this.#setup}`) {
       return this.#hold(0);
     }
-    const wasAsked = await listenForSkip(this.#call, this.#member, this.#platform, signal);
+    const hasExited = this.#retryNs === Number.POSITIVE_INFINITY;
+    const wasAsked = await listenForSkip(this.#call, this.#member, this.#platform, signal, hasExited);
     const isSkipped = isCallSkipped(directory, place);
-    if (!isSkipped && (wasAsked || this.#phase === 'held')) {
+    if (!isSkipped && (wasAsked || (this.#phase === 'held' && !this.#isRetryDue))) {
       return this.#hold(MIN_HOLD_NS);
     }
     this.#phase = 'running';
     this.#noteRetry(isSkipped ? undefined : `${place} ${attempts + 1} ${this.#setup}`);
     return undefined;
+  }
+
+  /** Called instead of `next` when this process has interrupted the call. @param holdNs the time until it is retried */
+  afterInterruption(holdNs: number): Hold {
+    this.#retryNs = this.#platform.clock.nanoTime() + holdNs;
+    return this.#hold(0);
   }
 
   #hold(minimumNs: number): Hold {
@@ -65,16 +80,32 @@ export class InterruptedStart {
     const { members } = this.#member;
     this.#phase = 'held';
     this.#noteRetry(undefined);
+    // A skip that is under way gets another chance before the retry.
+    const retryNs = Math.max(this.#retryNs, clock.nanoTime() + 2 * minimumNs);
+    const seconds = Math.round((retryNs - clock.nanoTime()) / SECOND_NS);
     environment.warn(
-      `the service is on hold until a skip or the next restart; backups still work. Cause: ${describeInterruption(this.#call, members)}`,
+      seconds === Number.POSITIVE_INFINITY
+        ? `the service is on hold until a skip or the next restart; backups still work. Cause: ${describeInterruption(this.#call, members)}`
+        : `the service is on hold, because ${title} did not return; backups still work. In ${seconds} s, this member tries the call ` +
+            `again, and for longer. To skip it in the whole cluster, run: aeron skip ${members.join()} ${place}`,
     );
     const reason = `${title} hangs or crashes. A restart only retries it. To skip it, run: aeron skip ${members.join()} ${place}`;
     const earliestNs = clock.nanoTime() + minimumNs;
+    let hasEnded = false;
     let end: () => void;
     const ended = new Promise<void>((resolve) => {
       end = resolve;
     });
-    return { ended, service: new HeldService(reason, () => clock.nanoTime() >= earliestNs && end()) };
+    const onSecond = (isAsked: boolean): void => {
+      const nowNs = clock.nanoTime();
+      const isListening = isAsked && nowNs >= earliestNs;
+      if (!hasEnded && (isListening || nowNs >= retryNs)) {
+        hasEnded = true;
+        this.#isRetryDue = !isListening;
+        end();
+      }
+    };
+    return { ended, service: new HeldService(reason, onSecond) };
   }
 
   #noteRetry(text: string | undefined): void {

@@ -1,4 +1,4 @@
-import { AeronError, messageOf } from '../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS, messageOf } from '../../agrona/internal.ts';
 import { changedMemberCount } from '../../cluster/protocol/mod.ts';
 import {
   addressOf,
@@ -21,6 +21,11 @@ import { hostedService } from './node-options.ts';
 import { OPTIONS, type ServeOptions } from './serve-options.ts';
 import { describeInterruption } from './skip-listener.ts';
 import { awaitStopSnapshot } from './stop-snapshot.ts';
+
+/** A call that takes this long is interrupted, and its member holds. Each retry gets longer, so a call that can finish does. */
+const FIRST_LIMIT_MS = 30_000;
+const LIMIT_GROWTH = 4;
+const HOLD_PER_LIMIT = 2;
 
 /** Starts a member; see `serve`. */
 export async function launchMember(given: Service | string | URL, options: ServeOptions): Promise<ServedMember> {
@@ -73,7 +78,9 @@ export async function launchMember(given: Service | string | URL, options: Serve
         return launch();
       }
     };
-    const start = await interruptedStartOf(service as AnyService, options, site);
+    const limits = new Map<string | undefined, number>();
+    const limitMs = (place?: string): number => limits.get(place) ?? FIRST_LIMIT_MS;
+    let start = await interruptedStartOf(service as AnyService, options, site);
     let hold = await start?.next();
     let closeWorker: (() => Promise<void>) | undefined;
     let endWatch: (() => void) | undefined;
@@ -81,11 +88,21 @@ export async function launchMember(given: Service | string | URL, options: Serve
       async launch(): Promise<MemberNode> {
         const node = await launch(hold);
         closeWorker ??= hold === undefined ? startWorker?.(site.aeronDirectoryName) : undefined;
-        endWatch ??= watchHandlers(service as AnyService, running, platform, files.root, options.members);
+        endWatch ??= watchHandlers(service as AnyService, running, platform, {
+          directory: files,
+          members: options.members,
+          limitMs,
+        });
         return { node, hold };
       },
-      async beforeRelaunch(signal: AbortSignal): Promise<void> {
-        hold = await start?.next(signal);
+      async beforeRelaunch(signal: AbortSignal, isInterrupted: boolean): Promise<void> {
+        if (isInterrupted) {
+          start = await interruptedStartOf(service as AnyService, options, site);
+          hold = start?.afterInterruption(HOLD_PER_LIMIT * limitMs(start.place) * MILLISECOND_NS);
+          limits.set(start?.place, LIMIT_GROWTH * limitMs(start?.place));
+        } else {
+          hold = await start?.next(signal);
+        }
       },
       async beforeStop({ ended }: ClusterNode): Promise<void> {
         await closeWorker?.();

@@ -11,7 +11,8 @@ const SHORT_NS = 400 * MILLISECOND_NS;
 const LONG_NS = 10 * SECOND_NS;
 const POLL_MS = 20;
 const SLOTS = 64;
-const MAX_LENGTH = 256;
+/** The other members send to this port too. A truncated datagram of theirs would be reported as forged. */
+const MAX_LENGTH = 2048;
 
 export interface StoppedMember {
   readonly directory: MemberDirectory;
@@ -47,6 +48,7 @@ export async function listenForSkip(
   member: StoppedMember,
   platform: Platform,
   signal?: AbortSignal,
+  hasExited: boolean = true,
 ): Promise<boolean> {
   const { clock, environment, network, scheduler } = platform;
   const { directory, memberId, memberCount } = member;
@@ -58,7 +60,9 @@ export async function listenForSkip(
   try {
     const socket =
       keyring === undefined ? plain : sealSocket(plain, keyring, platform, (text) => environment.warn(text));
-    environment.warn(describeInterruption(call, member.members));
+    if (hasExited) {
+      environment.warn(describeInterruption(call, member.members));
+    }
     const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
     const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
     const startNs = clock.nanoTime();

@@ -27,7 +27,7 @@ import { checkMemberCount, checkMemory } from './storage-checks.ts';
 interface MemberLifecycle {
   /** Called again after the disk was full, and when the member has to copy a snapshot. */
   launch(): Promise<MemberNode>;
-  beforeRelaunch?(signal: AbortSignal): Promise<void>;
+  beforeRelaunch?(signal: AbortSignal, isInterrupted: boolean): Promise<void>;
   beforeStop?(node: ClusterNode): Promise<void>;
   onClosed?(): void;
 }
@@ -118,8 +118,8 @@ export class MemberSite {
       const launch = (): Promise<MemberNode> =>
         lifecycle.launch().catch(async (error) => ((await repair.tryAfter(error)) ? launch() : Promise.reject(error)));
       monitor = await monitorMember(this.#options.monitor, [files.clusterDir, files.archiveDir], platform, credentials);
-      const relaunch = async (signal: AbortSignal): Promise<MemberNode | undefined> => {
-        await beforeRelaunch?.(signal);
+      const relaunch = async (signal: AbortSignal, isInterrupted: boolean): Promise<MemberNode | undefined> => {
+        await beforeRelaunch?.(signal, isInterrupted);
         return signal.aborted ? undefined : fullDisk.retry(launch, signal);
       };
       return endedBySignals(await fullDisk.retry(launch), fullDisk, repair, relaunch, beforeStop, () => {

@@ -22,32 +22,34 @@ export interface MemberNode {
 
 /**
  * Shuts the node down gracefully when the process receives SIGINT or SIGTERM.
- * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, whose disk was full, whose files were damaged, or whose hold has ended
+ * @param relaunch launches the successor of a node that has failed only in order to copy a snapshot, whose disk was full, whose files were damaged, whose handler was interrupted, or whose hold has ended
  */
 export function endedBySignals(
   first: MemberNode,
   fullDisk: FullDisk,
   repair: AutoRepair,
-  relaunch: (signal: AbortSignal) => Promise<MemberNode | undefined>,
+  relaunch: (signal: AbortSignal, isInterrupted: boolean) => Promise<MemberNode | undefined>,
   beforeStop: (node: ClusterNode) => Promise<void> | undefined,
   leaveDirectory: () => void,
 ): ServedMember {
   const barrier = new ShutdownSignalBarrier();
   const run = async ({ node, hold }: MemberNode) => {
     let isRelaunched = true;
+    let isInterrupted = false;
     try {
       const stopped = barrier.await(node).then(() => false);
       isRelaunched = await Promise.race([stopped, hold?.ended.then(() => true) ?? stopped]);
     } catch (error) {
+      isInterrupted = AeronError.hasCode(error, 'NODE_ENDED');
       if (fullDisk.hasCaused(error)) {
         await fullDisk.awaitSpace(error, barrier.abortSignal);
-      } else if (!hasFallenBehind(error) && !(await repair.tryAfter(error, node))) {
+      } else if (!hasFallenBehind(error) && !isInterrupted && !(await repair.tryAfter(error, node))) {
         throw error;
       }
     }
     if (isRelaunched) {
       await node.close();
-      return relaunch(barrier.abortSignal);
+      return relaunch(barrier.abortSignal, isInterrupted);
     }
     await beforeStop(node);
     await node.close();

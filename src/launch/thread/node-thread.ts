@@ -1,5 +1,6 @@
 import { Console } from 'node:console';
 import { parentPort, workerData } from 'node:worker_threads';
+import { AeronError } from '../../agrona/internal.ts';
 import { derivedPlatform, StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { DirectOutput, describeError, received, withProperties } from '../../threads/mod.ts';
@@ -7,6 +8,7 @@ import { loadComponents } from '../components.ts';
 import { newErrorPrinter } from '../error-printer.ts';
 import { newLog } from '../log.ts';
 import { NodeLoop } from '../node-loop.ts';
+import { whenAbandoned } from './abandon-node.ts';
 import { ControlWord, type FromThread, type ToThread } from './node-in-thread.ts';
 
 /**
@@ -55,6 +57,14 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
       { errorHandler: newErrorPrinter(platform.clock, newLog(log, platform.clock)), ...reports },
       isToldToEnd,
     );
+    whenAbandoned((reason) => {
+      try {
+        loop?.close();
+        say({ kind: 'failed', error: describeError(new AeronError('NODE_ENDED', reason)) });
+      } finally {
+        process.exit();
+      }
+    });
     say({ kind: 'ready', facts: loop.facts });
     loop.run();
     say({ kind: 'ended' });

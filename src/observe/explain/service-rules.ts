@@ -9,8 +9,8 @@ const HANG_MS = 5_000;
 /** The calls of aeron-ts/kit that are in the log, and that `aeron skip` can skip. */
 const LOGGED_CALL = /^(command|timer|outcome) '(?!aeron:)/;
 const SKIP_ADVICE =
-  'a restart runs it again, so skip it: the members log an `aeron skip` command for it, at the latest after a restart. While ' +
-  `that command waits, kill and restart each member that hangs. Then fix the handler, or roll its release back. ${TARGET_ADVICE}`;
+  'a restart runs it again, so skip it: the members log an `aeron skip` command for it, at the latest after a restart. That ' +
+  `command waits until they interrupt the call; if they have neither a release nor the option module, kill and restart them. Then fix the handler, or roll its release back. ${TARGET_ADVICE}`;
 const RESTART_ADVICE = 'kill the members, correct it, and start them again.';
 
 /** A handler of a service on a particular member. */

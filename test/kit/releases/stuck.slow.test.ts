@@ -104,14 +104,9 @@ it('rolls back an endless timer after one skip, and its standby, history and bac
   const swept = client.pay().then(() => untilSwept(replica, 1));
   const warning = await processes[0]!.line(/timer 'sweep' .* has not returned/, PATIENCE_MS);
   const skip = tool(.../'aeron (skip .*?)'/.exec(warning)![1]!.split(' '));
-  await skip.line(/^Waiting/, PATIENCE_MS);
-  // On a busy machine, the tool may miss the first restart.
-  while (!skip.ended) {
-    await processes[0]!.kill('SIGKILL');
-    const hangs = () => !processes[0]!.ended && processes[0]!.output.includes('has not returned');
-    await until('the call is skipped, or hangs again', () => skip.ended || hangs(), PATIENCE_MS);
-  }
+  const hung = processes[0]!;
   assert.equal(await skip.exit(PATIENCE_MS), 0, skip.output);
+  assert(!hung.ended, hung.output);
   await aeron('rollback', members.join());
   await swept;
 

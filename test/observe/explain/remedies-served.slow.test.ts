@@ -9,7 +9,7 @@ import { till } from '../../kit/effects/till.ts';
 import { MemberProcesses } from '../../kit/member-processes.ts';
 import { type Fees, feesRelease } from '../../kit/releases/fees.ts';
 import { ownPorts } from '../../ports.ts';
-import { Place, until } from '../../robustness/place.ts';
+import { Place } from '../../robustness/place.ts';
 import { issue, MEMBER } from '../../security/keys.ts';
 import type { SERVED_CAUSES } from './remedies.ts';
 
@@ -129,19 +129,10 @@ describe('The commands doctor, explain and console show the same finding until i
     await using client = await connect<Fees>({ members, credentials, giveUpAfter: '5m' });
     const skipped = assert.rejects(client.remind(), { code: 'CALL_SKIPPED' });
     await tools.check('busy service', /busy with command 'remind'/, async (advice) => {
-      assert.match(advice, /the members log an `aeron skip` command.*kill and restart each member that hangs/);
+      assert.match(advice, /the members log an `aeron skip` command.*waits until they interrupt the call/);
       const warning = await processes[0]!.line(/has not returned/, PATIENCE_MS);
       const skip = tools.start(.../'aeron (skip .*?)'/.exec(warning)![1]!.split(' '));
-      await skip.line(/^Waiting/, PATIENCE_MS);
-      while (!skip.ended) {
-        await processes[0]!.kill('SIGKILL');
-        start().catch(() => {}); // It may hang again before it reports its start.
-        await until(
-          'the call is skipped, or hangs again',
-          () => skip.ended || processes[0]!.output.includes('has not returned'),
-          PATIENCE_MS,
-        );
-      }
+      assert.equal(await skip.exit(PATIENCE_MS), 0, skip.output);
       await skipped;
     });
     assert.equal(await client.pay(), 1);
