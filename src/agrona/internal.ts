@@ -59,6 +59,7 @@ export * as ErrorLogDescriptor from './errors/error-log-descriptor.ts';
 export { describeErrorLog, errorsIn, saveExistingErrors } from './errors/error-log-file.ts';
 export * as ErrorLogReader from './errors/error-log-reader.ts';
 export { formatError, messageOf, withoutNumbers } from './errors/format-error.ts';
+export { describeLine, LOG_LEVELS, logLevelOf } from './errors/log-lines.ts';
 export { printable, printableLines } from './errors/printable.ts';
 export { decodeFileText } from './file-text.ts';
 export { ComponentMarkFile, type OpenMarkFile, readMarkFileHeader } from './files/component-mark-file.ts';

@@ -1,6 +1,6 @@
 import type { Platform } from '../platform/mod.ts';
 import type { Properties } from '../threads/mod.ts';
-import type { LogOptions } from './log.ts';
+import type { ServiceLogOptions } from './log.ts';
 import type { NodeThreads } from './node-parts.ts';
 
 /** Launch settings that apply to all components, such as threads, logging and error handling. */
@@ -34,7 +34,7 @@ export interface LaunchSettings {
    * Collects errors, warnings and messages in one log, except those that `errorHandler` and `logger` receive. `service` names
    * the service in each entry. Without it, only errors are logged, and warnings are emitted on `process`.
    */
-  readonly log?: LogOptions & { readonly service?: string };
+  readonly log?: ServiceLogOptions & { readonly service?: string };
   /** Cancels a launch in a worker thread, for instance while it waits for a driver. `launch` then rejects. */
   readonly signal?: AbortSignal;
   /** The platform to run on: native by default. On any other platform, the components run in this thread. */

@@ -1,6 +1,6 @@
-import { AeronError, messageOf, printable, printableLines } from '../agrona/internal.ts';
+import { AeronError, logLevelOf, messageOf, printable, printableLines } from '../agrona/internal.ts';
 import { unguarded } from '../platform/guard/mod.ts';
-import type { Clock, Environment } from '../platform/mod.ts';
+import type { Clock, Environment, LogLevel as ServiceLevel, ServiceLogSink } from '../platform/mod.ts';
 
 type LogLevel = 'info' | 'warn' | 'error';
 
@@ -15,6 +15,10 @@ export interface LogFields {
   readonly suppressed?: number | undefined;
   /** The stack trace and the causes of an error, in several lines. */
   readonly stack?: string | undefined;
+  /** In a line of the service: the id of the call, such as '1760.0'. Its own fields follow. */
+  readonly call?: string | undefined;
+  readonly handler?: string | undefined;
+  readonly trace_id?: string | undefined;
 }
 
 /** A structured logger, such as pino, bunyan or `console`. */
@@ -33,9 +37,19 @@ export interface LogOptions {
   readonly logFormat?: 'text' | 'json' | undefined;
 }
 
+export interface ServiceLogOptions extends LogOptions {
+  /**
+   * The lowest level that `ctx.log` and `cluster.log` write. By default, it is the value of the variable AERON_LOG_LEVEL, or the
+   * `level` of `logger`, or else 'info'.
+   */
+  readonly logLevel?: ServiceLevel | 'off' | undefined;
+}
+
 /** The destination of a node's log, in a form that can be sent to its threads. */
 export interface LogTarget extends Pick<LogFields, 'service' | 'member'> {
   readonly format: 'text' | 'json';
+  /** Applies to the lines of the service. */
+  readonly level: ServiceLogSink['level'];
   /** Receives each line in place of standard error. */
   readonly logger?: (line: string) => void;
 }
@@ -44,27 +58,38 @@ export interface LogTarget extends Pick<LogFields, 'service' | 'member'> {
 export type Log = (level: LogLevel, text: string, fields?: Pick<LogFields, 'component' | 'suppressed'>) => void;
 
 const LEVELS: readonly LogLevel[] = ['info', 'warn', 'error'];
+/** By pino's names. */
+const LEVELS_OF_LOGGERS: ReadonlyMap<unknown, ServiceLogSink['level']> = new Map([
+  ['trace', 'debug'],
+  ['debug', 'debug'],
+  ['warn', 'warn'],
+  ['error', 'error'],
+  ['fatal', 'off'],
+  ['silent', 'off'],
+]);
 
 /** @throws AeronError CONFIGURATION */
 export function logTargetOf(
-  { logger, logFormat, service, member }: LogOptions & Pick<LogFields, 'service' | 'member'>,
+  { logger, logFormat, logLevel, service, member }: ServiceLogOptions & Pick<LogFields, 'service' | 'member'>,
   environment: Pick<Environment, 'get'>,
 ): LogTarget {
   const format = logFormat ?? (environment.get('AERON_LOG_FORMAT') || 'text');
   if (format !== 'text' && format !== 'json') {
     throw new AeronError('CONFIGURATION', `option logFormat (AERON_LOG_FORMAT) = '${format}' must be 'text' or 'json'`);
   }
+  const ofLogger = LEVELS_OF_LOGGERS.get((logger as { level?: unknown } | undefined)?.level);
+  const level = logLevelOf(logLevel, environment) ?? ofLogger ?? 'info';
   if (logger === undefined) {
-    return { service, member, format };
+    return { service, member, format, level };
   }
   if (LEVELS.some((level) => typeof logger?.[level] !== 'function')) {
     throw new AeronError('CONFIGURATION', 'option logger must have the methods info, warn and error, as pino() has');
   }
-  return { service, member, format: 'json', logger: (line) => forward(line, logger) };
+  return { service, member, format: 'json', level, logger: (line) => forward(line, logger) };
 }
 
 export function newLog(
-  { service, member, format, logger = (line) => console.error(line) }: LogTarget,
+  { service, member, format, logger = (line) => console.error(line) }: Omit<LogTarget, 'level'>,
   clock: Pick<Clock, 'epochTimeMs'>,
 ): Log {
   const write: Log = (level, text, { component, suppressed } = {}) => {
@@ -75,14 +100,19 @@ export function newLog(
       logger(JSON.stringify({ time, level, service, member, component, suppressed, msg, stack }));
       return;
     }
-    const node = [service, member === undefined ? undefined : `member ${member}`].filter(Boolean).join(' ');
     const others = suppressed === undefined ? '' : ` (and ${suppressed} like this since the last one)`;
-    const parts = [time, level.toUpperCase(), node && `[${node}]`, component && `${component}${others}:`, msg];
+    const parts = [headOf({ service, member }, time, level), component && `${component}${others}:`, msg];
     // Only the first line of an entry starts in the first column, so collectors can join the others to it.
     logger([parts.filter(Boolean).join(' '), ...rest].join('\n').replace(/\n(?! )/g, '\n  '));
   };
   // Loggers read the clock, and a handler's error may be reported under the determinism guard.
   return (level, text, fields) => unguarded(write, level, text, fields);
+}
+
+/** The beginning of an entry in the text format. */
+export function headOf({ service, member }: LogFields, time: string, level: ServiceLevel): string {
+  const node = [service, member === undefined ? undefined : `member ${member}`].filter(Boolean).join(' ');
+  return `${time} ${level.toUpperCase()}${node && ` [${node}]`}`;
 }
 
 /** Writes a message that a component has passed to its `logger`. As upstream's do, these have their level as a prefix. */
@@ -101,7 +131,8 @@ export function warnTo(log: Log): (text: string) => void {
 function forward(line: string, logger: Logger): void {
   const { time: _, level, msg, ...fields } = JSON.parse(line);
   try {
-    logger[level as LogLevel](fields, msg);
+    // Only services log at the level 'debug', for which a logger need not have a method.
+    logger[(level in logger ? level : 'info') as LogLevel](fields, msg);
   } catch (error) {
     // A broken logger must not stop the member, or hide the entry.
     console.error(JSON.stringify({ ...JSON.parse(line), loggerError: messageOf(error) }));

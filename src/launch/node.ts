@@ -10,6 +10,7 @@ import { type Log, logMessage, logTargetOf, newLog, warnTo } from './log.ts';
 import { NodeInThisThread } from './loop/node-in-this-thread.ts';
 import { NodeLoop, type NodeReports, type RunningNode } from './node-loop.ts';
 import { amongThreads, byThread, connected, type NodeParts } from './node-parts.ts';
+import { newServiceLogSink } from './service-lines.ts';
 import { runInThread } from './thread/node-in-thread.ts';
 import { launchTogether } from './thread/nodes-together.ts';
 import { startStandIn } from './thread/start-stand-in.ts';
@@ -59,13 +60,18 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
   const parts = connected(given, platform);
   const target = logTargetOf({ ...settings.log, member: memberIdOf(parts, platform) }, platform.environment);
   const log = newLog(target, platform.clock);
+  const serviceLog = newServiceLogSink(target, platform.clock);
   const reports = reportsOf(parts, settings, platform, log);
   const warn = settings.log === undefined ? (text: string) => platform.environment.warn(text) : warnTo(log);
   for (const warning of findIgnoredSettings(given, settings, platform)) {
     warn(warning);
   }
   const inThisThread = async (group: NodeParts, standIn?: StandInNotes) => {
-    const own = derivedPlatform(withProperties(platform, new Map(), warn), { standIn, workHints: new Map() });
+    const own = derivedPlatform(withProperties(platform, new Map(), warn), {
+      standIn,
+      serviceLog,
+      workHints: new Map(),
+    });
     return new NodeInThisThread(new NodeLoop(await loadComponents(group, own, target.service), own, reports));
   };
   const launchGroup = async (group: NodeParts, standIn: StandInNotes | undefined): Promise<RunningNode> => {
@@ -76,7 +82,14 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
     // The thread prints errors itself: a client may cause more errors than it could send to this thread.
     const isPrinted = settings.errorHandler === undefined && isOfCluster(parts);
     const ownReports = isPrinted ? { logger: reports.logger } : reports;
-    return runInThread(name, { parts: group, reports: ownReports, warn, log: target }, properties, standIn, signal);
+    const lines = { logger: (json: string): void => void serviceLog.write(JSON.parse(json)) };
+    return runInThread(
+      name,
+      { parts: group, reports: ownReports, warn, log: target, lines },
+      properties,
+      standIn,
+      signal,
+    );
   };
   const launch = async (group: NodeParts): Promise<RunningNode> => {
     // If the media driver of a member is silent, the other members consider it dead. While another component blocks the

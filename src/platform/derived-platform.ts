@@ -14,6 +14,7 @@ export function derivedPlatform(platform: Platform, changes: Partial<Platform>):
     scheduler: platform.scheduler,
     cryptography: platform.cryptography,
     standIn: platform.standIn,
+    serviceLog: platform.serviceLog,
     workHints: platform.workHints,
     allocate: (length) => platform.allocate(length),
     park: (durationNs) => platform.park(durationNs),

@@ -1,3 +1,4 @@
+import type { ServiceLogSink } from './service-log.ts';
 import type { SocketAddress } from './socket-address.ts';
 import type { StandInNotes } from './stand-in-notes.ts';
 
@@ -24,6 +25,8 @@ export interface Platform {
    * thread.
    */
   readonly standIn?: StandInNotes | undefined;
+  /** @internal Without it, the lines that services log are dropped. */
+  readonly serviceLog?: ServiceLogSink | undefined;
   /** @internal By log file: the hints of a media driver for the clients in its thread. Without them, both poll. */
   readonly workHints?: Map<string, object> | undefined;
   /**

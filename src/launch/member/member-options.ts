@@ -1,9 +1,9 @@
 import type { Duration } from '../../platform/options/mod.ts';
 import type { ClusterNodeOptions } from '../cluster-node.ts';
-import type { LogOptions } from '../log.ts';
+import type { ServiceLogOptions } from '../log.ts';
 
 /** The options that `serveMember` and the kit's `serve` share. */
-export interface MemberOptions extends LogOptions {
+export interface MemberOptions extends ServiceLogOptions {
   /** The index of this member in `members`, starting with 0. */
   readonly member: number;
   /**
@@ -78,4 +78,5 @@ export const MEMBER_OPTIONS: Readonly<Record<keyof MemberOptions, true>> = {
   node: true,
   logger: true,
   logFormat: true,
+  logLevel: true,
 };

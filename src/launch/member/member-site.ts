@@ -76,7 +76,7 @@ export class MemberSite {
     this.addresses = addresses;
     this.address = address;
     const { clock, environment, files } = defaultPlatform();
-    this.#log = { logger: options.logger, logFormat: options.logFormat, service };
+    this.#log = { logger: options.logger, logFormat: options.logFormat, logLevel: options.logLevel, service };
     const warn = warnTo(newLog(logTargetOf({ ...this.#log, member }, environment), clock));
     this.platform = withProperties(defaultPlatform(), new Map(), warn);
     this.credentials = checkSecurity({ ...options, module }, this.platform);

@@ -14,6 +14,8 @@ export interface NodeInThread {
   readonly reports: Pick<NodeReports, 'logger'> & Partial<NodeReports>;
   readonly warn: (text: string) => void;
   readonly log: LogTarget;
+  /** Receives each `LogLine` of the services as JSON. Writing it in their thread could block them. */
+  readonly lines: { readonly logger: (json: string) => void };
 }
 
 /** The data that the thread of a node receives when it starts. */

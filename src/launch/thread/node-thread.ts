@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
 import { parentPort, workerData } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
-import { derivedPlatform, StandInNotes } from '../../platform/mod.ts';
+import { derivedPlatform, type LogLine, StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { DirectOutput, describeError, received, withProperties } from '../../threads/mod.ts';
 import { loadComponents } from '../components.ts';
@@ -15,7 +15,7 @@ import { ControlWord, type FromThread, type ToThread } from './node-in-thread.ts
  * The maximum number of pending callbacks. Further ones are dropped, because errors caused by a peer must not exhaust
  * the memory of a busy thread.
  */
-const MAX_PENDING_CALLS = 1000;
+const MAX_PENDING_CALLS = 2000;
 /** How long the thread waits for open timers and sockets after its components have ended, in milliseconds. */
 const PATIENCE_MS = 1000;
 
@@ -26,7 +26,7 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
   // The console of a worker writes through the event loop, which is blocked while the node runs.
   globalThis.console = new Console({ stdout: new DirectOutput(1), stderr: new DirectOutput(2) });
   const say = (message: FromThread) => parentPort!.postMessage(message);
-  const { parts, reports, warn, log } = received(node, (callbackId, given) => {
+  const { parts, reports, warn, log, lines } = received(node, (callbackId, given) => {
     if (Atomics.load(control, ControlWord.PENDING_CALLS) < MAX_PENDING_CALLS) {
       Atomics.add(control, ControlWord.PENDING_CALLS, 1);
       say({
@@ -39,6 +39,15 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
   const platform = derivedPlatform(withProperties(nativePlatform(), properties, warn), {
     standIn: standIn && new StandInNotes(standIn),
     workHints: new Map(),
+    serviceLog: {
+      level: log.level,
+      write(line: LogLine): boolean {
+        // The other half is kept for errors and warnings.
+        const hasRoom = Atomics.load(control, ControlWord.PENDING_CALLS) < MAX_PENDING_CALLS / 2;
+        hasRoom && lines.logger(JSON.stringify(line));
+        return hasRoom;
+      },
+    },
   });
   let loop: NodeLoop | undefined;
   const isToldToEnd = () => {

@@ -1,3 +1,4 @@
+import type { LogLine } from '../../../platform/mod.ts';
 import type { Caller } from '../../definition/mod.ts';
 import type { CallBatch } from '../../encoding/mod.ts';
 import type { Sender } from './answers.ts';
@@ -27,6 +28,8 @@ export interface CallObserver {
   onRead?(batch: CallBatch, sender: Sender & { readonly responseChannel: string }, entry: LogEntry): void;
   /** Called when a successful handler has requested an effect or published to a topic. */
   readonly onOutput?: OutputListener;
+  /** Called for each line of `ctx.log`, at every level, whatever the role of the member. */
+  onLog?(line: LogLine): void;
   onTimer?(timer: Timer, outcomes: OutcomeList): void;
   /** Called after the outcome handler of an effect. */
   onOutcome?(name: string, input: () => unknown, outcomes: OutcomeList): void;
