@@ -11,15 +11,21 @@ import { changedTypes, type Declarations } from './changed-types.ts';
 
 const ERROR_CODES = 'Its type has the wording of each advice. names.test.ts has the codes.';
 
+const APPENDED = 'Fields were appended, as SBE allows, so its BLOCK_LENGTH has grown. Earlier messages still decode.';
+
 /** Types that have changed since each commit, and why no program that follows the documentation minds. */
 const ACCEPTED = {
   ab2abc82: {
     ERROR_CODES,
+    MemberHealthDecoder: APPENDED,
+    MemberHealthEncoder: APPENDED,
     ConsensusModuleContext:
       'Its `members` have lost internal fields of the consensus core. Their class is not exported.',
   },
   '96850643': {
     ERROR_CODES,
+    MemberHealthDecoder: APPENDED,
+    MemberHealthEncoder: APPENDED,
     'was/driver/streams/image/gap-tracker.d.ts:9':
       'This internal class names a private member, which the check removes.',
   },

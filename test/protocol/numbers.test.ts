@@ -23,8 +23,11 @@ const named = (module: object, pattern: RegExp) =>
 describe('the numbers that are shared with the tools and drivers of upstream', () => {
   it('are the same for types of counters, commands, events and frames', () => {
     const { CONTROL_PROTOCOL_SEMANTIC_VERSION, ...events } = protocol.ControlProtocolEvents;
-    const { SKIP_REQUESTS_TYPE_ID, TRANSPORT_SECURITY_TYPE_ID, ...counters } = AeronCounters;
-    assert(Math.min(SKIP_REQUESTS_TYPE_ID, TRANSPORT_SECURITY_TYPE_ID) >= 1000, 'upstream reserves the lower types');
+    const { LOWERED_MTU_TYPE_ID, SKIP_REQUESTS_TYPE_ID, TRANSPORT_SECURITY_TYPE_ID, ...counters } = AeronCounters;
+    assert(
+      Math.min(LOWERED_MTU_TYPE_ID, SKIP_REQUESTS_TYPE_ID, TRANSPORT_SECURITY_TYPE_ID) >= 1000,
+      'upstream reserves the lower types',
+    );
     const ours = { ...counters, ...events, ...named(protocol.HeaderFlyweight, /^HDR_TYPE/) };
     const theirs = upstream(/^(\w+) = (\w+)/gm);
     assert.deepEqual(ours, Object.fromEntries(Object.keys(ours).map((name) => [name, theirs[name]])));
@@ -59,7 +62,7 @@ describe('the numbers that are shared with the tools and drivers of upstream', (
     );
   });
 
-  it('leave the lowest bits of the flags of all frames unused', () => {
+  it('leave the lowest bits of the flags of all frames unused, except for our probes', () => {
     const modules = [
       FrameDescriptor,
       ...Object.values(
@@ -69,7 +72,7 @@ describe('the numbers that are shared with the tools and drivers of upstream', (
     const flags = modules.flatMap((module) => Object.entries(named(module, /_FLAGS?$|UNFRAGMENTED/)));
     assert.deepEqual(
       flags.filter(([, value]) => value % 8 !== 0),
-      [],
+      [['PROBE_FLAG', 1]],
     );
   });
 
