@@ -141,4 +141,5 @@ export {
   ShutdownSignalBarrier,
   serveMember,
 } from './launch/internal.ts';
+export type { LogLevel, LogLine, ServiceLog } from './platform/mod.ts';
 export { ChannelUri, ChannelUriStringBuilder } from './protocol/internal.ts';

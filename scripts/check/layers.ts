@@ -73,7 +73,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   'cluster/client': { imports: [...BASE, 'client', 'cluster/codecs', 'cluster/protocol'] },
   'cluster/service': {
     imports: [...CLUSTER, 'platform/guard'],
-    folders: 'api consensus-module times state comparison log snapshots replay',
+    folders: 'api consensus-module times logging state comparison log snapshots replay',
   },
   'cluster/standby': { imports: [...CLUSTER, 'cluster/consensus', 'cluster/purge', 'cluster/admin'] },
   'cluster/admin': { imports: CLUSTER },
@@ -83,7 +83,10 @@ const MODULES: Readonly<Record<string, Module>> = {
     folders: 'core member services log clients extension replicated snapshots peers handlers actions start sides',
   },
   'cluster/tool': { imports: [...CLUSTER, 'cluster/purge', 'cluster/admin'] },
-  threads: { imports: ['platform', 'platform/traits', 'agrona', 'platform/native', 'cluster/service'], access: 'node' },
+  threads: {
+    imports: ['platform', 'platform/guard', 'platform/traits', 'agrona', 'platform/native', 'cluster/service'],
+    access: 'node',
+  },
   replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
   'replay/worker': { imports: REPLAY_TOOL, access: 'node' },
   'replay/determinism': { imports: [...REPLAY_TOOL, 'kit/codecs'] },
@@ -120,7 +123,8 @@ const MODULES: Readonly<Record<string, Module>> = {
     imports: [...KIT, 'platform/guard', 'protocol', 'cluster/protocol', 'cluster/files'],
     folders: 'machine leader divergence switch statistics',
   },
-  'kit/client': { imports: KIT },
+  'kit/tracing': { imports: ['platform', 'kit/definition', 'kit/encoding'] },
+  'kit/client': { imports: [...KIT, 'kit/tracing'] },
   'kit/transfer': { imports: ['platform/traits', ...KIT_BASE, 'kit/encoding', 'kit/table', 'kit/host', 'kit/wire'] },
   'kit/history': {
     imports: [
@@ -130,6 +134,7 @@ const MODULES: Readonly<Record<string, Module>> = {
       'cluster/files',
       'cluster/protocol',
       'observe',
+      'platform/guard',
       'platform/native',
       'threads',
       'replay',
@@ -145,12 +150,14 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   'kit/react': { imports: ['kit/definition', 'kit/wire'], access: 'globals', libraries: ['react'] },
   'kit/http': {
-    imports: ['platform', 'kit/definition', 'kit/encoding', 'kit/wire'],
+    imports: ['platform', 'kit/definition', 'kit/encoding', 'kit/tracing', 'kit/wire'],
     access: 'globals',
     libraries: ['jose', 'ws'],
   },
   'kit/projection': { imports: ['platform', 'kit/definition'], access: 'globals' },
-  'kit/testing': { imports: [...KIT, 'platform/guard', 'simulation', 'replay', 'kit/host', 'kit/client'] },
+  'kit/testing': {
+    imports: [...KIT, 'platform/guard', 'simulation', 'simulation/test-log', 'replay', 'kit/host', 'kit/client'],
+  },
   kit: {
     imports: [
       ...KIT,
@@ -158,6 +165,7 @@ const MODULES: Readonly<Record<string, Module>> = {
       'cluster/files',
       'cluster/protocol',
       'launch',
+      'platform/guard',
       'kit/code/release',
       'kit/host',
       'kit/client',
@@ -174,6 +182,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   deployment: { imports: 'all', folders: 'artifact tasks machines kubernetes', access: 'node', libraries: ['acorn'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
+  'simulation/test-log': { imports: ['platform', 'agrona'], access: 'globals' },
   simulation: { imports: 'all', folders: 'transport archive cluster standby testing' },
   cli: {
     imports: 'all',

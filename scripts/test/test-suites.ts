@@ -24,7 +24,7 @@ const REPEATED: readonly (readonly [node: string | undefined, pattern: RegExp])[
   [NEWEST_NODE, /^(threads|scripts|kit\/(encoding|state|release))\//],
   [NEWEST_NODE, /^kit\/(http\/(handler|node-listener|http-client)|testing\/guard|smoke)$/],
   [OLDEST_NODE, /^(kit\/smoke|operations\/store\/sealed-object)$/],
-  [undefined, /^(platform\/thread\.slow|package\/package|kit\/sockets\/socket\.slow)$/],
+  [undefined, /^(platform\/thread\.slow|package\/package|kit\/sockets\/socket\.slow|debugger\/dev\.slow)$/],
 ];
 
 /** These fill two cores by themselves. Beside other tests, their idle processes leave no time for the work, and steps time out. */

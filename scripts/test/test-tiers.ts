@@ -79,6 +79,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'What a deployment ships': ['deployment/artifact/contents.slow', 'deployment/artifact/selection.slow'],
     'S3 and its credentials': ['operations/store/access.slow'],
     'aeron dev': ['dev/dev.slow'],
+    'Logs, traces and the debugger': ['kit/logging/libraries.slow', 'kit/tracing/shop-trace.slow', 'debugger/dev.slow'],
     'Doctor, explain and metrics': ['cli/explain.slow', 'observe/metrics-command.slow'],
     'Console, playground and site': ['browser/console', 'browser/playground', 'browser/site'],
 

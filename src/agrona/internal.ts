@@ -85,7 +85,7 @@ export {
   NULL_VALUE,
   SECOND_NS,
 } from './numbers.ts';
-export { didYouMean, didYouMeanDirectory } from './options/did-you-mean.ts';
+export { didYouMean, didYouMeanDirectory, editDistance } from './options/did-you-mean.ts';
 export { type ListenAddress, listenAddressOf } from './options/listen-address.ts';
 export * as Option from './options/option.ts';
 export {

@@ -4,6 +4,7 @@ import { type Command, command } from './command.ts';
 import { DEPLOYMENT_COMMANDS } from './deployment-commands.ts';
 import { address, count, credentials, duration, list, modulePath, moment, oneOf, text, toggle } from './flags.ts';
 import { printVersion } from './help.ts';
+import { inspectFlags } from './inspect-flags.ts';
 import { RELEASE_COMMANDS } from './release-commands.ts';
 import {
   observesMembers,
@@ -529,7 +530,8 @@ export const COMMANDS: readonly Command[] = [
       ...RANGE_FLAGS,
       limit: count('the number of calls or messages; 100 by default'),
       before: text('continues an earlier list, with the calls before this one', 'id'),
-      call: text('shows one call, with everything that it changed', 'id'),
+      call: text('shows one call, with its log lines and everything that it changed', 'id'),
+      ...inspectFlags('with --call: waits for a debugger, and stops in the handler of that call'),
       ...SERVICE_FLAG,
       ...REMOTE_FLAGS,
       messages: toggle('lists the messages, timers and sessions of any clustered service, without its code'),

@@ -1,5 +1,6 @@
 import { type Command, command } from './command.ts';
 import { address, count, credentials, duration, list, modulePath, text, toggle } from './flags.ts';
+import { inspectFlags } from './inspect-flags.ts';
 
 const name = text('the name of the service, if the module exports several', 'name');
 const rules = count(
@@ -23,6 +24,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
       console: address('the address of the console; by default localhost:7420, or a free port if that is in use'),
       origins: list('other sites whose pages may use the gateway, such as http://localhost:5173', 'urls'),
       reset: toggle('deletes the development data first'),
+      ...inspectFlags('lets a debugger attach to the service, on 127.0.0.1'),
       name,
     },
     summary: 'runs a service from its source with a gateway and the console, and deploys each save',

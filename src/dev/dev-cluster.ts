@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import type { ListenAddress } from '../agrona/internal.ts';
 import { callerOf, requestEffects } from '../kit/client/mod.ts';
 import { parseRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
-import { deployWith, releasesWith, type SwitchOptions } from '../operations/internal.ts';
+import { deployWith, packageRootOf, releasesWith, type SwitchOptions } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type Checkpoint, DevHistory } from './dev-history.ts';
@@ -23,6 +24,7 @@ export class DevCluster {
   readonly #project: DevProject;
   readonly #dir: string;
   readonly #report: (event: ClusterEvent) => void;
+  readonly #inspect: ListenAddress | undefined;
   #processes: MemberProcesses | undefined;
   #client: ServiceClient<AnyService> | undefined;
   #leader: number | undefined;
@@ -30,7 +32,13 @@ export class DevCluster {
   /** A restore pauses effects until an operator has checked them. */
   #isRestored = false;
 
-  constructor(project: DevProject, members: readonly string[], report: (event: ClusterEvent) => void) {
+  constructor(
+    project: DevProject,
+    members: readonly string[],
+    report: (event: ClusterEvent) => void,
+    inspect?: ListenAddress,
+  ) {
+    this.#inspect = inspect;
     this.members = members;
     this.#project = project;
     this.#dir = devDataOf(project.root, members.length);
@@ -69,7 +77,9 @@ export class DevCluster {
     const crash = new AbortController();
     // Members that start with another file than before would take that as a request to switch.
     const options = { members, dir: this.#dir, credentials: keys.pathOf('member'), release: this.#pathOf('first') };
-    this.#processes = new MemberProcesses(options, (event) => {
+    const folder = dirname(this.#project.entry);
+    const inspect = this.#inspect && { address: this.#inspect, root: packageRootOf(folder) ?? folder };
+    this.#processes = new MemberProcesses({ ...options, inspect }, (event) => {
       if (event.kind === 'crashed' && this.#client === undefined) {
         crash.abort(new AeronError('CONFIGURATION', `member ${event.member} failed to start: ${event.text}`));
       } else {

@@ -13,6 +13,8 @@ const API_PATH = '/api';
 export interface HttpOptions {
   readonly listen: ListenAddress | undefined;
   readonly origins: readonly string[] | undefined;
+  /** Where the service listens for a debugger. Requests then wait while it is paused. */
+  readonly inspect?: ListenAddress | undefined;
 }
 
 /** The exports of the project's gateway.ts. */
@@ -76,6 +78,7 @@ export class DevHttp {
     return handler(this.#client!, {
       basePath,
       origins: this.#options.origins,
+      ...(this.#options.inspect && { deadline: '1h' }),
       service: new Proxy({ ...this.service! }, { get: (_, field) => Reflect.get(this.service!, field) }),
       authenticate: (request) => this.module?.authenticate?.(request),
     });

@@ -1,14 +1,25 @@
 /** The program of a member of `aeron dev`. */
-import { AeronError, messageOf } from '../agrona/internal.ts';
-import { type LogFields, type ServedMember, serve } from '../kit/mod.ts';
+import { AeronError, describeLine, messageOf } from '../agrona/internal.ts';
+import { type LogFields, type LogLevel, type ServedMember, serve } from '../kit/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { exitProcess } from '../threads/mod.ts';
+import { exitProcess, prepareDebugging } from '../threads/mod.ts';
 import type { MemberMessage, MemberStart } from './member-processes.ts';
 
-const { release, ...options }: MemberStart = JSON.parse(process.argv[2]!);
+const { release, inspect, ...options }: MemberStart = JSON.parse(process.argv[2]!);
 const send = (message: MemberMessage) => new Promise((resolve) => process.send!(message, resolve));
-const log = ({ stack }: LogFields, message: string) =>
-  void send({ kind: 'log', text: stack === undefined ? message : `${message}\n${stack}` });
+const logAt =
+  (level: LogLevel) =>
+  (
+    { stack, service: _, member: __, handler, call, trace_id: traceId, ...fields }: LogFields,
+    message: string,
+  ): void => {
+    if (handler !== undefined) {
+      const text = describeLine({ level, message, fields: { ...fields }, handler, call, traceId });
+      void send({ kind: 'line', text: `${level.toUpperCase()} ${text}` });
+    } else if (level !== 'info') {
+      void send({ kind: 'log', text: stack === undefined ? message : `${message}\n${stack}` });
+    }
+  };
 let member: ServedMember | undefined;
 
 /** `aeron dev` was killed. Its next start needs the ports at once, and recovers from the log. */
@@ -35,13 +46,29 @@ if (!process.connected) {
 }
 try {
   // To a member, a laptop's sleep is a jump of the clock. Undo needs the old log.
-  const node = { consensusModule: { maxClockJumpSeconds: 0, purgeLog: Boolean(process.env['AERON_RETENTION']) } };
-  member = await serve(release, { ...options, node, logger: { info() {}, warn: log, error: log } });
+  const consensusModule = { maxClockJumpSeconds: 0, purgeLog: Boolean(process.env['AERON_RETENTION']) };
+  // Only the leader runs queries, so the member with the debugger stays the leader.
+  const node = { consensusModule: { ...consensusModule, ...(inspect && { appointedLeaderId: 0 }) } };
+  const logger = {
+    level: 'debug',
+    debug: logAt('debug'),
+    info: logAt('info'),
+    warn: logAt('warn'),
+    error: logAt('error'),
+  };
+  if (inspect !== undefined && options.member === 0) {
+    prepareDebugging(inspect.address, inspect.root);
+  }
+  member = await serve(release, { ...options, node, logger, ...(inspect && { handlerBudgetMs: 0 }) });
   await send({ kind: 'started', aeronDirectoryName: member.aeronDirectoryName });
   await member.closed;
   exitProcess(0);
 } catch (error) {
-  const advice = AeronError.hasCode(error, 'EADDRINUSE') ? ' with --port' : '. To start without the data, use --reset';
+  const advice = AeronError.hasCode(error, 'EADDRINUSE')
+    ? ' with --port'
+    : messageOf(error).includes('--inspect')
+      ? ''
+      : '. To start without the data, use --reset';
   await send({ kind: 'failed', text: messageOf(error) + advice });
   exitProcess(1);
 }

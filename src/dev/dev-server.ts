@@ -75,7 +75,7 @@ export class DevServer {
   constructor(options: DevOptions) {
     this.#options = options;
     this.#project = new DevProject(options.entry);
-    this.#cluster = new DevCluster(this.#project, options.members, options.onEvent);
+    this.#cluster = new DevCluster(this.#project, options.members, options.onEvent, options.inspect);
     this.#effects = new DevEffects(this.#project, this.#cluster, (error) =>
       options.onEvent({ kind: 'failed', part: 'effects', error, isServing: false }),
     );

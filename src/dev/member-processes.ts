@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { messageOf } from '../agrona/internal.ts';
+import { type ListenAddress, messageOf } from '../agrona/internal.ts';
 import type { ServeOptions } from '../kit/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform, threadFile } from '../platform/native/internal.ts';
@@ -14,15 +14,17 @@ const STOP_TIMEOUT_MS = 5000;
 
 export type MemberStart = Pick<ServeOptions, 'member' | 'members' | 'dir' | 'credentials'> & {
   readonly release: string;
+  /** Where member 0 listens for a debugger, and the folder of the sources. */
+  readonly inspect?: { readonly address: ListenAddress; readonly root: string } | undefined;
 };
 
 export type MemberMessage =
   | { readonly kind: 'started'; readonly aeronDirectoryName: string }
-  | { readonly kind: 'log' | 'failed'; readonly text: string };
+  | { readonly kind: 'log' | 'line' | 'failed'; readonly text: string };
 
 export type MemberEvent =
   | { readonly kind: 'killed' | 'restarted'; readonly member: number }
-  | { readonly kind: 'log' | 'output' | 'crashed'; readonly member: number; readonly text: string };
+  | { readonly kind: 'log' | 'line' | 'output' | 'crashed'; readonly member: number; readonly text: string };
 
 /** Runs each member in a child process, and restarts those that are killed. */
 export class MemberProcesses {
@@ -79,7 +81,7 @@ export class MemberProcesses {
         } else if (message.kind === 'failed') {
           failure = message.text;
         } else {
-          this.#report({ kind: 'log', member, text: message.text });
+          this.#report({ kind: message.kind, member, text: message.text });
         }
       });
       child.on('close', (code, signal) => {

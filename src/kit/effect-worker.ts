@@ -1,5 +1,5 @@
 import { messageOf } from '../agrona/internal.ts';
-import { type LogOptions, loadAuthenticator, logTargetOf, newLog, warnTo } from '../launch/internal.ts';
+import { type LogOptions, loadAuthenticator, logTargetOf, newLog } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { callerOf, checkEffects, EffectRunner } from './client/mod.ts';
 import { type ConnectOptions, openClient } from './connection/open-client.ts';
@@ -19,17 +19,26 @@ export interface EffectWorker extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Starts a worker; see `runEffects`. */
-export async function openWorker<Defined>(options: EffectWorkerOptions<Defined>): Promise<EffectWorker> {
+/** Starts a worker; see `runEffects`. @param member that of the process, for the log */
+export async function openWorker<Defined>(
+  options: EffectWorkerOptions<Defined>,
+  member?: number,
+): Promise<EffectWorker> {
   const { effects, logger, logFormat, ...connection } = options;
   checkEffects(effects);
   const platform = options.platform ?? defaultPlatform();
-  const warn = warnTo(newLog(logTargetOf({ logger, logFormat }, platform.environment), platform.clock));
+  const target = logTargetOf({ logger, logFormat, member }, platform.environment);
   const client = (await openClient(connection)) as ClientMembers<unknown>;
   // Neither the runner nor the service knows the addresses for the commands that they suggest.
   const withMembers = (text: string): string =>
     text.replace(/(?<=`aeron\seffects)( <members>)?/g, ` ${options.members}`);
-  const runner = new EffectRunner(callerOf(client), effects, platform, (text) => warn(withMembers(text)));
+  const caller = callerOf(client);
+  const warn = (text: string, stack = ''): void =>
+    newLog({ ...target, service: caller.latestFacts?.service }, platform.clock)(
+      'warn',
+      `${withMembers(text)}\n${stack}`,
+    );
+  const runner = new EffectRunner(caller, effects, platform, warn);
   let closing: Promise<void> | undefined;
   const close = () => {
     closing ??= runner.stop().then(() => client.close());
@@ -60,7 +69,7 @@ export function prepareMemberWorker(options: MemberOptions, warn: (text: string)
     const { signal } = stopping;
     const connection = { members, timeouts, aeronDirectoryName, name: `effects of member ${member}`, signal };
     const opened = loadAuthenticator(authenticator?.toString()).then(({ credentialsSupplier }) =>
-      openWorker({ ...connection, credentialsSupplier, effects, logger, logFormat }),
+      openWorker({ ...connection, credentialsSupplier, effects, logger, logFormat }, member),
     );
     opened
       .then(({ closed }) => closed)

@@ -25,6 +25,7 @@
  */
 
 export type { LogFields, Logger, LogOptions, ServedMember } from '../launch/internal.ts';
+export type { LogLevel, LogLine, ServiceLog } from '../platform/mod.ts';
 export { connect } from './connect.ts';
 export type { ConnectOptions } from './connection/open-client.ts';
 export {
@@ -47,6 +48,7 @@ export {
   type Following,
   type FollowOptions,
   type LiveQueries,
+  type LogContext,
   mergeParts,
   Rejection,
   type RowChange,

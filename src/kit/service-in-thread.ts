@@ -1,10 +1,11 @@
 import { messageOf } from '../agrona/internal.ts';
-import { heap, runWithin, ServiceCopy, watchdog } from '../launch/internal.ts';
+import { heap, isFollowingDebugger, runWithin, ServiceCopy, watchdog } from '../launch/internal.ts';
 import { defaultPlatform } from '../platform/mod.ts';
 import { type LoadedCode, loadDefinition, loadedCode, type Outline } from './code/definition/mod.ts';
 import { adoptedIn, isReleaseFile, loadRelease, readRelease } from './code/release/mod.ts';
 import type { AnyService } from './definition/mod.ts';
 import { copyDiffers, type HostOptions, KitService, RunningCall, type ServiceThread } from './host/mod.ts';
+import { debuggerOptions } from './member/debugger-options.ts';
 import { type RunningHandler, runningObserver } from './member/handler-watch.ts';
 import { type ReleasePolicy, releaseStoreOf } from './member/member-releases.ts';
 import { serviceModuleOf } from './service-module.ts';
@@ -96,7 +97,7 @@ export default async function loadKitService(
     clusterDir,
   });
   const copies: ServiceThread = {
-    runWithin,
+    runWithin: isFollowingDebugger() ? watchdog() : runWithin,
     openCopy: (isBackground) => new ServiceCopy({ service: service(), archiveDir, clusterDir }, isBackground),
     get hasRoomForCopy() {
       return heap.hasRoomForCopy;
@@ -108,7 +109,7 @@ export default async function loadKitService(
     releases,
     watchdog,
     heapLimit: heap.limit,
-    observers: [runningObserver(running), new RunningCall(options.directory!)],
+    ...debuggerOptions(() => kit, [runningObserver(running), new RunningCall(options.directory!)]),
   });
   return kit;
 }
@@ -119,8 +120,14 @@ export function serviceInThisThread(
   ingressEndpoints: readonly string[],
   { options, policy = {} }: MemberThread,
 ): KitService {
-  const own = { heap, watchdog, observers: [new RunningCall(options.directory!)], releases: releaseStoreOf(policy) };
-  return new KitService(service, ingressEndpoints, undefined, { ...options, ...own, heapLimit: heap.limit });
+  const observed = debuggerOptions(() => kit, [new RunningCall(options.directory!)]);
+  const own = { heap, watchdog, ...observed, releases: releaseStoreOf(policy) };
+  const kit: KitService = new KitService(service, ingressEndpoints, undefined, {
+    ...options,
+    ...own,
+    heapLimit: heap.limit,
+  });
+  return kit;
 }
 
 async function loadSameCode(module: string, name: string, outline: Outline, ofMember: LoadedCode) {

@@ -155,9 +155,15 @@ async function loadServiceContainer(
   given: ServiceModule | GivenServiceOptions,
   platform: Platform,
 ): Promise<ClientComponent> {
-  const { ServiceContainerEngine, SERVICE_OPTIONS } = await import('../cluster/service/mod.ts');
+  const { ServiceContainerEngine, SERVICE_OPTIONS, misspelledCallbacks } = await import('../cluster/service/mod.ts');
   const isGuarded = findOption(SERVICE_OPTIONS, 'determinismGuard', given, platform) === true;
-  const service = 'serviceModule' in given ? await loadChecked(given, isGuarded) : given;
+  const check = (loaded: GivenServiceOptions): GivenServiceOptions => {
+    for (const warning of misspelledCallbacks(loaded.clusteredService)) {
+      platform.environment.warn(warning);
+    }
+    return loaded;
+  };
+  const service = 'serviceModule' in given ? await loadChecked(given, isGuarded, check) : check(given);
   const { credentialsSupplier } = await loadAuthenticator(
     findOption(SERVICE_OPTIONS, 'authenticatorModule', given, platform),
   );

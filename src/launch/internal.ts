@@ -15,12 +15,17 @@ export {
 export { ServiceCopy } from '../replay/worker/mod.ts';
 export type { ServiceModule } from '../threads/mod.ts';
 export {
+  followDebugger,
   heap,
+  isFollowingDebugger,
+  isPaused,
   moduleUrl,
   type Properties,
   type Property,
+  pauseCount,
   runWithin,
   watchdog,
+  whenPaused,
   withProperties,
 } from '../threads/mod.ts';
 export { type AdminOptions, type Connection, openConnection, parseAddresses } from './admin-connection.ts';

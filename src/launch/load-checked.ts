@@ -17,11 +17,12 @@ interface Checks {
 export async function loadChecked(
   { replayCheck, ...module }: ServiceModule & { readonly replayCheck?: Checks },
   isGuarded: boolean,
+  check: (loaded: GivenServiceOptions) => GivenServiceOptions = (loaded) => loaded,
 ): Promise<GivenServiceOptions> {
   const load = async (construct?: Parameters<typeof loadService>[1]): Promise<GivenServiceOptions> => {
     const endGuard = isGuarded ? installGuard() : undefined;
     try {
-      return await loadService(module, construct);
+      return check(await loadService(module, construct));
     } finally {
       endGuard?.();
     }

@@ -218,18 +218,23 @@ export class NodeLoop {
 
   /**
    * Runs the node in the current thread until it ends or is told to end, then closes it.
+   * @param yields makes it return false after a duty cycle, to be called again
    * @throws its `failure`
    */
-  run(): void {
+  run(yields?: () => boolean): boolean {
     while (this.isRunning && !this.#isToldToEnd()) {
       const workCount = this.#loop.doWork();
       this.#threadIdleStrategy.idle(this.isDrainedAfter(workCount) ? 0 : workCount);
+      if (yields?.() === true) {
+        return false;
+      }
     }
     const failure = this.#isToldToEnd() ? undefined : this.failure;
     this.close();
     if (failure !== undefined) {
       throw failure;
     }
+    return true;
   }
 
   /**

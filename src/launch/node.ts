@@ -1,7 +1,7 @@
 import { AeronError, formatError } from '../agrona/internal.ts';
 import { derivedPlatform, type Platform, StandInNotes } from '../platform/mod.ts';
 import { nativePlatform, requireNode } from '../platform/native/internal.ts';
-import { type Properties, withProperties } from '../threads/mod.ts';
+import { debugging, followDebugger, type Properties, withProperties } from '../threads/mod.ts';
 import { loadComponents } from './components.ts';
 import { newErrorPrinter } from './error-printer.ts';
 import { findIgnoredSettings } from './ignored-settings.ts';
@@ -57,6 +57,10 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
   const properties = propertiesOf(settings);
   const ownPlatform = given.driver?.platform ?? given.archive?.platform;
   const platform = withProperties(settings.platform ?? ownPlatform ?? nativePlatform(), properties);
+  const isNative = settings.platform === undefined && ownPlatform === undefined;
+  if (isNative && isOfCluster(given)) {
+    debugging(); // Its threads inherit the result.
+  }
   const parts = connected(given, platform);
   const target = logTargetOf({ ...settings.log, member: memberIdOf(parts, platform) }, platform.environment);
   const log = newLog(target, platform.clock);
@@ -67,6 +71,9 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
     warn(warning);
   }
   const inThisThread = async (group: NodeParts, standIn?: StandInNotes) => {
+    if (isNative && group.services !== undefined) {
+      followDebugger();
+    }
     const own = derivedPlatform(withProperties(platform, new Map(), warn), {
       standIn,
       serviceLog,
@@ -95,7 +102,7 @@ export async function launchNode(name: string, given: NodeParts, settings: Launc
     // If the media driver of a member is silent, the other members consider it dead. While another component blocks the
     // loop, the driver is silent.
     const isMember = group.driver !== undefined && group.consensusModule !== undefined;
-    if (!isMember || settings.platform !== undefined || ownPlatform !== undefined) {
+    if (!isMember || !isNative) {
       return launchGroup(group, undefined);
     }
     const notes = new StandInNotes();

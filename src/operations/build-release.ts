@@ -83,10 +83,7 @@ function loadGuarded(bundle: Bundle, entry: string, root: string): AnyService[] 
 }
 
 function describeLoadError(error: unknown, entry: string, root: string): string {
-  const message = AeronError.hasCode(error, 'NOT_DETERMINISTIC')
-    ? `${error.message.split(' in the module')[0]} while the service was loading, so members and replays would differ. ` +
-      'Use a constant, or pass the value to a command'
-    : messageOf(error);
+  const message = AeronError.hasCode(error, 'NOT_DETERMINISTIC') ? describeRefusal(error.message) : messageOf(error);
   for (const [, file, line, column] of String(error instanceof Error && error.stack).matchAll(SOURCE_FRAME)) {
     if (existsSync(join(root, file!)) && !file!.includes('node_modules/')) {
       const source = readFileSync(join(root, file!), 'utf8').split(/\r?\n/)[Number(line) - 1] ?? '';
@@ -94,6 +91,17 @@ function describeLoadError(error: unknown, entry: string, root: string): string 
     }
   }
   return `${entry} failed to load: ${message}`;
+}
+
+function describeRefusal(message: string): string {
+  const [call, rest] = message.split(' in the module');
+  if (rest === undefined) {
+    return message;
+  }
+  const advice = /^, by [^,]*node_modules/.test(rest)
+    ? 'A release cannot contain this library: log with ctx.log, and move other work to an effect or a client'
+    : 'Use a constant, or pass the value to a command';
+  return `${call} while the service was loading, so members and replays would differ. ${advice}`;
 }
 
 function selectService(exported: readonly AnyService[], entry: string, name: string | undefined): AnyService {

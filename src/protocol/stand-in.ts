@@ -92,11 +92,15 @@ export class StandIn {
   /**
    * Runs until `StandInNotes.end` is called.
    * @param onBlocked called once each time that the thread stays busy for long
+   * @param isPaused whether a debugger has stopped the thread, which then never counts as dead
    */
-  run(onBlocked?: (forMs: number) => void): void {
+  run(onBlocked?: (forMs: number) => void, isPaused: () => boolean = () => false): void {
     while (this.#notes.rest(LOOK_INTERVAL_MS)) {
+      if (this.#looks >= LOOKS_UNTIL_DEAD && isPaused()) {
+        this.#beginAgain(LOOKS_UNTIL_BUSY);
+      }
       this.look();
-      if (this.#looks * LOOK_INTERVAL_MS === BLOCKED_MS) {
+      if (this.#looks * LOOK_INTERVAL_MS === BLOCKED_MS && !isPaused()) {
         onBlocked?.(BLOCKED_MS);
       }
     }
@@ -118,9 +122,7 @@ export class StandIn {
     const { beats } = this.#notes;
     if (beats !== this.#beats) {
       this.#beats = beats;
-      this.#looks = 0;
-      this.#streams.clear();
-      this.#sealed.clear();
+      this.#beginAgain(0);
       return;
     }
     const busyLooks = ++this.#looks - LOOKS_UNTIL_BUSY;
@@ -132,6 +134,12 @@ export class StandIn {
       // Completes the handshakes before the next turn.
       this.#listen();
     }
+  }
+
+  #beginAgain(looks: number): void {
+    this.#looks = looks;
+    this.#streams.clear();
+    this.#sealed.clear();
   }
 
   /** Updates the driver's heartbeat for clients in other processes on this machine, unless the driver has ended. */

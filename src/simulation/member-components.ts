@@ -3,7 +3,7 @@ import { ArchiveEngine } from '../archive/server/mod.ts';
 import { ConsensusModuleEngine, type ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
 import { type ClusteredService, ServiceContainerEngine } from '../cluster/mod.ts';
 import { DriverEngine } from '../driver/internal.ts';
-import type { Platform } from '../platform/mod.ts';
+import { derivedPlatform, type Platform, type ServiceLogSink } from '../platform/mod.ts';
 
 export const AERON_DIRECTORY = '/dev/shm/aeron';
 export const ARCHIVE_DIRECTORY = '/archive';
@@ -24,6 +24,7 @@ export interface ClusterSettings {
   readonly serviceCount: number;
   /** Options of each consensus module, such as timeouts. */
   readonly consensusModule: ConsensusModuleOptions;
+  readonly serviceLog?: ServiceLogSink | undefined;
 }
 
 /** The environment in which a component of a member is launched. */
@@ -117,8 +118,9 @@ export function launchService(
   serviceId: number,
 ): AgentInvoker {
   const { platform, idleStrategy, appVersion, onError } = world;
+  const { serviceLog } = world.settings;
   const container = ServiceContainerEngine.launch({
-    platform,
+    platform: serviceLog === undefined ? platform : derivedPlatform(platform, { serviceLog }),
     aeronDirectoryName: AERON_DIRECTORY,
     clusteredService,
     serviceId,

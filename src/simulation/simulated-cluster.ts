@@ -1,5 +1,6 @@
 import type { ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
 import type { ClusteredService } from '../cluster/mod.ts';
+import type { ServiceLogSink } from '../platform/mod.ts';
 import type { SimulatedWorld } from '../platform/simulated/mod.ts';
 import { type ClusterSettings, ingressEndpointsOf } from './member-components.ts';
 import { SimulatedMember } from './simulated-member.ts';
@@ -24,6 +25,8 @@ export interface SimulatedClusterOptions {
   readonly appVersionOf?: (memberId: number) => number | undefined;
   /** @internal False gives each component a process, which can be paused alone. */
   readonly isOneLoop?: boolean;
+  /** @internal Receives the lines that the services log. */
+  readonly serviceLog?: ServiceLogSink;
   /** Called with errors of the components. */
   readonly onError?: (memberId: number, component: string, error: unknown) => void;
 }
@@ -51,7 +54,13 @@ export class SimulatedCluster {
     const ids = Array.from({ length: memberCount }, (_, id) => id);
     const addresses = ids.map((id) => (options.useHostNames === true ? `member-${id}` : `10.0.0.${id + 1}`));
     const serviceCount = options.newService === undefined ? 0 : 1;
-    const settings: ClusterSettings = { addresses, fileSyncLevel, serviceCount, consensusModule };
+    const settings: ClusterSettings = {
+      addresses,
+      fileSyncLevel,
+      serviceCount,
+      consensusModule,
+      serviceLog: options.serviceLog,
+    };
     this.ingressEndpoints = ingressEndpointsOf(addresses);
     this.#newService = options.newService;
     this.members = ids.map((id) => {

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { createContext, Script } from 'node:vm';
+import { isFollowingDebugger } from './debugger.ts';
 
 /** Node.js can interrupt only scripts, so one calls the task. */
 const script = new Script('task()');
@@ -24,6 +25,10 @@ export function keepLoopsInterruptible(): void {
  * @throws what the task throws
  */
 export function runWithin(limitMs: number, task: () => void): boolean {
+  if (isFollowingDebugger()) {
+    task(); // This limit would also count the time at a breakpoint.
+    return true;
+  }
   keepLoopsInterruptible();
   // V8 keeps the targets of WeakRefs until a microtask checkpoint. The thread of a member reaches none but this one.
   context ??= createContext({}, { microtaskMode: 'afterEvaluate' });

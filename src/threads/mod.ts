@@ -6,6 +6,17 @@
  */
 export { acceptCallsWhileBusy, callBusyThread } from './busy-thread.ts';
 export { type Callback, type CrossingError, describeError, errorOf, received, sendable } from './crossing.ts';
+export {
+  debugging,
+  followDebugger,
+  isFollowingDebugger,
+  isPaused,
+  listenForDebugger,
+  pauseCount,
+  prepareDebugging,
+  stopInNextCall,
+  whenPaused,
+} from './debugger.ts';
 export { DirectOutput } from './direct-output.ts';
 export { exitProcess } from './exit.ts';
 export { heap } from './heap.ts';

@@ -17,7 +17,7 @@ import type { ThreadFailure } from './task-relay.ts';
 const REPORT_INTERVAL_MS = 100;
 
 /** Sends the progress of a task to its caller, if a report is due. A long task calls it often. */
-export type Report<Progress> = (progress: () => Progress) => void;
+export type Report<Progress> = (progress: () => Progress, isUrgent?: boolean) => void;
 
 /** The functions that run on request. Requests, progress and results are what `structuredClone` accepts. */
 export type Tasks = Readonly<Record<string, (request: never, report: Report<unknown>) => unknown>>;
@@ -172,8 +172,8 @@ export function serveTasks(tasks: Tasks): void {
   const run = async ({ id, name, request }: Request) => {
     const startMs = now();
     let dueMs = 0;
-    const report: Report<unknown> = (progress) => {
-      if (now() >= dueMs) {
+    const report: Report<unknown> = (progress, isUrgent = false) => {
+      if (isUrgent || now() >= dueMs) {
         say({ id, progress: progress() });
         dueMs = now() + Math.min(REPORT_INTERVAL_MS, (now() - startMs) / 10);
       }

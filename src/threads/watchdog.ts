@@ -1,6 +1,7 @@
 import { Script } from 'node:vm';
 import { Worker } from 'node:worker_threads';
-import { installInterruptSignal } from '../platform/native/internal.ts';
+import { installInterruptSignal, newInterrupter } from '../platform/native/internal.ts';
+import { debugging, isFollowingDebugger, PAUSE_COUNT, PAUSED } from './debugger.ts';
 import { heap } from './heap.ts';
 import { keepLoopsInterruptible, runWithin } from './interruptible.ts';
 import { BASE_GROWTH, maxGrowth } from './runaway-memory.ts';
@@ -29,21 +30,25 @@ const IDLE_MS = 100;
 const SELF_TEST_MS = 1000;
 /** A task with a longer limit waits for the thread to start, because only the thread limits the memory. */
 const LONG_MS = 300;
+/** The shortest limit while a debugger can attach. Reaching a breakpoint takes time, and an interruption there crashes Node.js 20. */
+const DEBUGGED_MS = 1000;
 /** After this many signals that were meant for others, a task runs without `breakOnSigint`, so that they reach their target. */
 const MAX_STRAY_SIGNALS = 3;
 
 /** It is text, so that bundlers need not know it. A tick counts at most fivefold, because the process may have been suspended. */
 const THREAD = `
-const { words, maxGrowth } = require('node:worker_threads').workerData;
+const { words, maxGrowth, pauses } = require('node:worker_threads').workerData;
 Atomics.store(words, ${STATE}, ${SAMPLING});
 Atomics.notify(words, ${STATE});
-for (let seen, ceiling, elapsedMs = 0; ; ) {
+for (let seen, ceiling, elapsedMs = 0, pauseCount; ; ) {
   const startMs = performance.now();
   Atomics.wait(words, ${STATE}, ${SAMPLING}, ${TICK_MS});
   elapsedMs += Math.min(performance.now() - startMs, ${5 * TICK_MS});
   const run = Atomics.load(words, ${RUN});
   if (run !== seen) {
     [seen, ceiling, elapsedMs] = [run, undefined, 0];
+  } else if (run & 1 && pauses && (Atomics.load(pauses, ${PAUSED}) > 0 || pauses[${PAUSE_COUNT}] !== pauseCount)) {
+    [ceiling, elapsedMs, pauseCount] = [undefined, 0, pauses[${PAUSE_COUNT}]];
   } else if (run & 1) {
     let rss = 0;
     try {
@@ -81,17 +86,21 @@ function start(): typeof runWithin {
   keepLoopsInterruptible();
   const words = new Int32Array(new SharedArrayBuffer(4 * (STATE + 1)));
   try {
+    if (!installInterruptSignal()) {
+      return runWithin;
+    }
+    const interrupt = newInterrupter();
     // Repeated, because a script of another thread may take the signal.
     const interruptItself = (): void => {
       for (let ms = 0; ms < SELF_TEST_MS; ms += TICK_MS) {
-        process.kill(process.pid, 'SIGURG');
+        interrupt();
         Atomics.wait(words, STATE, STARTING, TICK_MS);
       }
     };
-    if (!installInterruptSignal() || runUntilSignal(interruptItself)) {
+    if (runUntilSignal(interruptItself)) {
       return runWithin;
     }
-    const workerData = { words, maxGrowth: maxGrowth() };
+    const workerData = { words, maxGrowth: maxGrowth(), pauses: debugging()?.words };
     new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {}, name: 'watchdog' })
       .on('error', () => Atomics.store(words, STATE, STARTING))
       .unref();
@@ -109,7 +118,7 @@ function start(): typeof runWithin {
 }
 
 function runSampled(words: Int32Array, limitMs: number, task: () => void, attempt = 1): boolean {
-  words[LIMIT_MS] = limitMs;
+  words[LIMIT_MS] = isFollowingDebugger() ? Math.max(limitMs, DEBUGGED_MS) : limitMs;
   const run = Atomics.add(words, RUN, 1) + 1;
   if (Atomics.load(words, STATE) === PARKED) {
     Atomics.notify(words, RUN);

@@ -8,10 +8,10 @@ import { ROOT } from '../../scripts/run.ts';
 export class SourceProject implements Disposable {
   readonly directory = mkdtempSync(join(tmpdir(), 'aeron project '));
 
-  constructor(files: Readonly<Record<string, string>>) {
+  constructor(files: Readonly<Record<string, string>>, packages: readonly string[] = []) {
     mkdirSync(this.pathOf('node_modules'));
     symlinkSync(ROOT, this.pathOf('node_modules/aeron-ts'));
-    for (const name of ['zod', 'lodash', 'arktype', 'dayjs', 'luxon', 'croner', 'debug']) {
+    for (const name of ['zod', 'lodash', 'arktype', 'dayjs', 'luxon', 'croner', 'debug', ...packages]) {
       symlinkSync(join(ROOT, 'node_modules', name), this.pathOf(`node_modules/${name}`));
     }
     for (const [file, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files })) {

@@ -4,6 +4,7 @@ import type { ConsensusModuleOptions } from '../../src/cluster/consensus/mod.ts'
 import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
 import { type ConnectOptions, connect, type ServiceClient } from '../../src/kit/mod.ts';
+import type { ServiceLogSink } from '../../src/platform/mod.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
 import { IDLE_NS } from '../idle-time.ts';
 
@@ -24,6 +25,7 @@ interface SimulatedServiceOptions {
   /** Creates the service of a member, in place of `Host`. */
   readonly newService?: (member: number, endpoints: readonly string[]) => KitService;
   readonly onError?: (member: number, error: unknown) => void;
+  readonly serviceLog?: ServiceLogSink;
 }
 
 /** A service on a simulated cluster, and clients on hosts of their own. */
@@ -46,6 +48,7 @@ export class SimulatedService {
       Host = KitService,
       newService,
       onError,
+      serviceLog,
     }: SimulatedServiceOptions,
   ) {
     const serviceOf = typeof service === 'function' ? service : () => service;
@@ -61,6 +64,7 @@ export class SimulatedService {
         }
       },
       consensusModule,
+      ...(serviceLog && { serviceLog }),
       variables: { AERON_TIMEOUTS: 'local-network' },
     });
   }

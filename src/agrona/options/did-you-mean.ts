@@ -35,7 +35,7 @@ function nearest(name: string, known: readonly string[]): { name: string; distan
 }
 
 /** Returns the Levenshtein distance of two words. */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {
     const row = [i];

@@ -1,8 +1,9 @@
 import { relative } from 'node:path';
-import { messageOf, printableLines } from '../../agrona/internal.ts';
+import { type ListenAddress, messageOf, printableLines } from '../../agrona/internal.ts';
 import type { DevEvent, RunningService } from '../../dev/mod.ts';
 import { reportLines } from '../../kit/host/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
+import { attachHint } from '../inspect-flags.ts';
 import { releaseText } from './release-output.ts';
 import { aligned, emphasised } from './terminal.ts';
 
@@ -19,10 +20,12 @@ export class DevOutput {
   readonly #recent = new Map<string, { readonly member: number; readonly timeMs: number }>();
   /** Members that were killed. What they log while recovering is about that. */
   readonly #down = new Set<number>();
+  readonly #inspect: ListenAddress | undefined;
   #isReady = false;
   #leader: number | undefined;
 
-  constructor(entry: string, members: readonly string[]) {
+  constructor(entry: string, members: readonly string[], inspect?: ListenAddress) {
+    this.#inspect = inspect;
     this.#entry = entry;
     this.#members = members;
   }
@@ -40,6 +43,7 @@ export class DevOutput {
       ['Gateway', hasPage ? `${url}/api` : url],
       ['Console', consoleUrl],
       ['Members', `${this.#members.join()} (${relative('.', clientKey)})`],
+      ...(this.#inspect ? [['Debugger', attachHint(this.#inspect)]] : []),
       ['Keys', 'k: kill the leader, u: undo a deploy, r: reset the data, q: quit'],
     ]);
     console.log(printableLines(`\n${rows.map((row) => `  ${row}\n`).join('')}`));
@@ -77,6 +81,7 @@ export class DevOutput {
         }
         break;
       case 'note':
+      case 'line':
         log(event.text);
         break;
       case 'migration':

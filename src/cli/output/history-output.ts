@@ -16,6 +16,7 @@ import { toJson } from '../../kit/http/mod.ts';
 import { backupsIn } from '../../operations/internal.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
+import type { InspectFlags } from '../inspect-flags.ts';
 import { exactTime } from '../moments.ts';
 import { announceStoredCode } from './stored-code.ts';
 
@@ -26,7 +27,8 @@ export type HistoryLine = CommandLine<
   Record<'at' | 'from' | 'to', When> &
     Record<'limit' | 'offset' | 'session', number> &
     Record<'service' | 'search' | 'before' | 'call' | 'schema', string> &
-    Record<'json' | 'messages', boolean>
+    Record<'json' | 'messages', boolean> &
+    InspectFlags
 >;
 
 /** @throws UsageError */
@@ -121,7 +123,9 @@ function withJsonValues(part: unknown): unknown {
   }
   return Array.isArray(part)
     ? part.map(withJsonValues)
-    : Object.fromEntries(Object.entries(part).map(([key, each]) => [key, withJsonValues(each)]));
+    : Object.fromEntries(
+        Object.entries(part).map(([key, each]) => [key, key === 'logs' ? each : withJsonValues(each)]),
+      );
 }
 
 /** Formats a call, and what each version has done in it. */

@@ -4,6 +4,7 @@ import { DevServer, findServiceSource } from '../../dev/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { exitProcess } from '../../threads/mod.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
+import { type InspectFlags, inspectAddressOf } from '../inspect-flags.ts';
 import { DevOutput } from '../output/dev-output.ts';
 import { CONSOLE_ADDRESS, startConsole } from '../start-console.ts';
 
@@ -12,15 +13,17 @@ const PORTS_PER_MEMBER = 10;
 const MAX_MEMBERS = 5;
 const CTRL_C = '\x03';
 
-type Line = CommandLine<{
-  members: number;
-  port: number;
-  listen: ListenAddress;
-  console: ListenAddress;
-  origins: string[];
-  name: string;
-  reset: boolean;
-}>;
+type Line = CommandLine<
+  {
+    members: number;
+    port: number;
+    listen: ListenAddress;
+    console: ListenAddress;
+    origins: string[];
+    name: string;
+    reset: boolean;
+  } & InspectFlags
+>;
 
 /** `aeron dev [source]`: runs a service from its source and deploys each save, until it receives a signal. */
 export async function dev({ flags, words, trapSignals }: Line): Promise<number> {
@@ -28,9 +31,10 @@ export async function dev({ flags, words, trapSignals }: Line): Promise<number> 
     throw new UsageError('takes one file, as in: aeron dev src/ledger.ts');
   }
   const members = addressesOf(flags);
+  const inspect = inspectAddressOf(flags);
   const entry = words[0] ?? findServiceSource();
   const barrier = await trapSignals();
-  const output = new DevOutput(relative('.', entry), members);
+  const output = new DevOutput(relative('.', entry), members, inspect);
   let webConsole: (Awaited<ReturnType<typeof startConsole>> & { readonly name: string }) | undefined;
   const server = new DevServer({
     entry,
@@ -38,6 +42,7 @@ export async function dev({ flags, words, trapSignals }: Line): Promise<number> 
     name: flags.name,
     listen: flags.listen,
     origins: flags.origins,
+    inspect,
     onEvent: (event) => output.printEvent(event),
     async onReady(running) {
       if (webConsole?.name !== running.name) {

@@ -1,5 +1,7 @@
+import { describeLine, type ListenAddress } from '../../agrona/internal.ts';
 import { type Call, callAt, historyOf, parsePath } from '../../kit/history/mod.ts';
 import { UsageError } from '../arguments.ts';
+import { attachHint, inspectAddressOf } from '../inspect-flags.ts';
 import {
   answerText,
   callText,
@@ -16,6 +18,10 @@ import { type Reading, type ReadingLine, withLog, wordsAfterDirectory } from '..
 export async function history(line: ReadingLine): Promise<number> {
   const { flags } = line;
   const { from = { position: 0 }, call } = flags;
+  const inspect = inspectAddressOf(flags);
+  if (inspect !== undefined && call === undefined) {
+    throw new UsageError('--inspect needs --call <id>, with the id from a log line, an error or this list');
+  }
   if (flags.messages === true || flags.schema !== undefined) {
     refuse(line, '--messages or --schema', ['--service', '--call', '--before']);
     // Only this reads the log in this process, and needs the engine.
@@ -24,7 +30,7 @@ export async function history(line: ReadingLine): Promise<number> {
   } else if (call !== undefined) {
     refuse(line, '--call', ['--from', '--to', '--before', '--limit', '--session']);
     const position = Number.parseInt(call, 10) || 0;
-    await withLog(line, { maxWords: 1, from: { position } }, (reading) => printCall(reading, call));
+    await withLog(line, { maxWords: 1, from: { position } }, (reading) => printCall(reading, call, inspect));
   } else {
     refuse(line, 'calls, only for --messages', ['--session']);
     const [path] = wordsAfterDirectory(line);
@@ -44,12 +50,30 @@ function refuse({ flags }: ReadingLine, mode: string, others: readonly string[])
 function linesOf(call: Call, isJson = false): string[] {
   return isJson
     ? [jsonLine(call)]
-    : [`${callText(call)}  ${answerText(call.answer)}`, ...changeLines(call).map((each) => `    ${each}`)];
+    : [
+        `${callText(call)}  ${answerText(call.answer)}`,
+        ...[...logLines(call), ...changeLines(call)].map((each) => `    ${each}`),
+      ];
 }
 
-async function printCall({ source, signal }: Reading, id: string): Promise<void> {
+function logLines({ logs = [] }: Call): string[] {
+  return logs.map(({ level, message, fields }) => `${level.toUpperCase()} ${describeLine({ level, message, fields })}`);
+}
+
+async function printCall({ source, signal }: Reading, id: string, inspect: ListenAddress | undefined): Promise<void> {
   using bar = new ProgressBar();
-  const call = await callAt(source, id, { signal, onProgress: (progress) => bar.show(progress) });
+  const call = await callAt(source, id, {
+    signal,
+    inspect,
+    onProgress(progress) {
+      if (progress.isWaiting === true) {
+        bar.clear();
+        note(`Call ${id} is waiting for a debugger on ${attachHint(inspect!)}.`);
+      } else {
+        bar.show(progress);
+      }
+    },
+  });
   bar.clear();
   printLines(linesOf(call, source.withData));
 }

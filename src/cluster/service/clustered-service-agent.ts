@@ -225,6 +225,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       workCount += this.pollConsensusModule();
       this.comparison?.poll(nowNs);
       this.handlerTimes?.tick();
+      this.cluster.lines.poll(nowNs);
     }
     this.reachedPosition = NULL_POSITION;
     const logCount = this.join === undefined ? this.pollLog(nowNs) : this.pollJoin(this.join);
@@ -501,6 +502,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     this.cluster.sums?.onSnapshot();
     let recordingId = NULL_VALUE;
     let failure: unknown;
+    this.cluster.entryCallback = 'onTakeSnapshot';
     this.handlerTimes?.run('onTakeSnapshot');
     snapshotDuration.begin(this.nanoTime());
     try {

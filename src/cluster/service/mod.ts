@@ -26,6 +26,7 @@
  *     api/               the API for services: ClusteredService, Cluster, ClientSession, options
  *     consensus-module/  messages and counters between the container and the consensus module
  *     times/             measures the handlers of the service
+ *     logging/           limits and copies the lines that the service logs
  *     state/             the container's own part of the replicated state: time, position, sessions
  *     log/               joins a log, reads it up to the commit position, and calls the service
  *     snapshots/         loads and takes snapshots
@@ -33,7 +34,7 @@
  *
  * docs/aeron/clustered-services.md is the guide for writing a service.
  */
-export { unguarded } from '../../platform/guard/mod.ts';
+export { unguardedWork as unguarded } from '../../platform/guard/mod.ts';
 export { CloseReason, ClusterTimeUnit } from '../codecs/mod.ts';
 export { ClusterError, ClusterEvent, ClusterRole, SESSION_HEADER_LENGTH } from '../protocol/mod.ts';
 export { acceptReads } from './accept-reads.ts';
@@ -48,6 +49,9 @@ export { continueDuringSnapshots } from './continue-during-snapshots.ts';
 export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
+export { linesOf } from './lines-of.ts';
+export { type LineSource, newServiceLog, ServiceLines } from './logging/service-lines.ts';
+export { misspelledCallbacks } from './misspelled-callbacks.ts';
 export { nameHandlers } from './name-handlers.ts';
 export { DigestJournal } from './replay/digest-journal.ts';
 export { OVERRIDE_VARIABLE } from './replay/replay-check.ts';

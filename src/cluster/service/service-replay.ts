@@ -57,7 +57,7 @@ export class ServiceReplay {
     const service = options.clusteredService!;
     this.#endGuard = options.determinismGuard ? installGuard() : undefined;
     this.#service = withSbeRules(
-      options.determinismGuard ? guardedService(service) : service,
+      options.determinismGuard ? guardedService(service, surroundings.clusterDir) : service,
       surroundings.clusterDir ?? options.clusterDir,
     );
     const proxy = new ConsensusModuleProxy(outbox);

@@ -2,14 +2,23 @@ import { withoutStack } from '../../cluster/client/mod.ts';
 import { CallError, type CallSignal, Rejection } from '../definition/mod.ts';
 
 /**
- * Rejects a call. A Rejection gets the stack of the functions that await the call, which V8 finds by following the promise chain
+ * Rejects a call. The error gets the stack of the functions that await the call, which V8 finds by following the promise chain
  * to `resolve`. Capturing a stack when the call is made would slow down every call.
  */
-function rejectWithCaller(error: unknown, resolve: (result: unknown) => void, reject: (error: unknown) => void): void {
-  if (!Rejection.is(error)) {
-    reject(error);
+function rejectWithCaller(given: unknown, resolve: (result: unknown) => void, reject: (error: unknown) => void): void {
+  // A stack would make shedding load expensive.
+  const isFailure = given instanceof CallError && given.code !== 'OVERLOADED';
+  if (!isFailure && !Rejection.is(given)) {
+    reject(given);
     return;
   }
+  // Several calls may fail with one error.
+  const error = isFailure
+    ? Object.assign(
+        withoutStack(() => new CallError(given.code, given.message, given)),
+        given,
+      )
+    : given;
   void Promise.resolve()
     .then(function rejectCall() {
       Error.captureStackTrace?.(error);

@@ -1,5 +1,5 @@
 import { CallError, Rejection } from '../definition/mod.ts';
-import { type CallBatch, encodeCall, OutcomeCode } from '../encoding/mod.ts';
+import { type CallBatch, type CallRemark, encodeCall, OutcomeCode, remarkIn } from '../encoding/mod.ts';
 import { CallQueue } from './call-queue.ts';
 import { type OrderedCall, QueryOrder } from './query-order.ts';
 
@@ -20,6 +20,8 @@ export interface Call extends OrderedCall {
   readonly isQuery?: boolean;
   /** Whether `resolve` gets every outcome as it is. */
   readonly isRaw?: boolean;
+  /** Called before the call is settled, if the leader has sent a remark. */
+  onRemark?: ((remark: CallRemark) => void) | undefined;
   /** For an ordered query, set by `Calls`: the sequence number of the first ordered command that was sent after it. */
   nextCommand?: number | undefined;
 }
@@ -257,16 +259,19 @@ export class Calls {
       return false;
     }
     const before = this.#answeredCount;
-    outcomes.forEach((outcome, index) => {
+    outcomes.forEach((sent, index) => {
       const call = this.#removeOpen(firstSequence + index);
       if (call === undefined) {
         return;
       }
       gate?.onAnswered(call);
+      const remark = remarkIn(sent);
+      const outcome = remark === undefined ? sent : (sent.slice(0, -1) as unknown as Outcome);
+      remark && call.onRemark?.(remark);
       if (call.isRaw === true) {
         call.resolve(outcome);
       } else {
-        settle(call, isTooLate(call, outcome) ? TOO_LATE : outcome);
+        settle(call, isTooLate(call, outcome) ? TOO_LATE : outcome, remark?.call);
       }
     });
     this.#acknowledge();
@@ -569,7 +574,7 @@ function isTooLate({ isQuery, nextCommand }: Call, outcome: Outcome): boolean {
 }
 
 /** Settles a call with an outcome from the service. */
-export function settle(call: Omit<Call, 'bytes'>, [outcome, value]: Outcome): void {
+export function settle(call: Omit<Call, 'bytes'>, [outcome, value]: Outcome, callId?: string): void {
   if (outcome === OutcomeCode.RESULT) {
     call.resolve(value);
     return;
@@ -583,7 +588,8 @@ export function settle(call: Omit<Call, 'bytes'>, [outcome, value]: Outcome): vo
   if (outcome === OutcomeCode.REJECTION) {
     call.reject(new Rejection(String(code), detail));
   } else if (outcome === OutcomeCode.FAILURE) {
-    call.reject(new CallError(String(code), String(detail), { outcome: 'not applied' }));
+    const error = new CallError(String(code), String(detail), { outcome: 'not applied' });
+    call.reject(Object.assign(error, callId && { callId }));
   } else {
     call.reject(withoutResult(call.isQuery === true, value));
   }

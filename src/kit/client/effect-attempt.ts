@@ -1,6 +1,7 @@
 import { AeronError } from '../../agrona/internal.ts';
 import { type AnyEffects, Rejection } from '../definition/mod.ts';
 import { type AttemptEnd, type ClaimedEffect, decode, encode, MAX_EFFECT_LENGTH } from '../encoding/mod.ts';
+import { isTracing, type Span, traceEffect } from '../tracing/mod.ts';
 import { describeFailure } from './effect-failure.ts';
 import { withPlainObjects } from './plain-result.ts';
 
@@ -39,15 +40,33 @@ export function checkEffects(effects: unknown): asserts effects is AnyEffects {
   }
 }
 
-/** Runs the function of an effect. Never rejects. */
+/** What stays in the worker of an attempt. */
+export interface AttemptDetails {
+  /** The trace context of the call that has requested the effect. */
+  readonly trace?: Uint8Array | undefined;
+  span?: Span | undefined;
+  thrown?: unknown;
+}
+
+/** Runs the function of an effect, and fills in `details`. Never rejects. */
 export async function attemptEffect(
   effects: AnyEffects,
-  { name, key, input, attempt }: ClaimedEffect,
+  effect: ClaimedEffect,
   signal: AbortSignal,
+  details: AttemptDetails = {},
 ): Promise<AttemptEnd> {
+  const { name, key, input, attempt } = effect;
+  const perform = (span?: Span): unknown => {
+    details.span = span;
+    return effects[name]!(decode(input) as never, { key, signal, attempt });
+  };
   try {
-    return ended([true, await effects[name]!(decode(input) as never, { key, signal, attempt })]);
+    return ended([
+      true,
+      await (details.trace && isTracing() ? traceEffect(effect, details.trace, perform) : perform()),
+    ]);
   } catch (error) {
+    details.thrown = error;
     // A function that turns every error into a Rejection must not make a failure of a timeout.
     return Rejection.is(error) && !signal.aborted
       ? ended([false, String(error.code), error.details])

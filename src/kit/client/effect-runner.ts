@@ -1,8 +1,9 @@
-import { AeronError, messageOf, printable, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, formatError, messageOf, printable, SECOND_NS } from '../../agrona/internal.ts';
 import type { Platform, ScheduledCall } from '../../platform/mod.ts';
 import type { AnyEffects } from '../definition/mod.ts';
 import {
   type AttemptEnd,
+  type CallRemark,
   type ClaimedEffect,
   type Claims,
   EFFECTS,
@@ -10,7 +11,7 @@ import {
   NO_EFFECTS_YET,
   type OperatorRequest,
 } from '../encoding/mod.ts';
-import { attemptEffect, effectNames, isInstance } from './effect-attempt.ts';
+import { type AttemptDetails, attemptEffect, effectNames, isInstance } from './effect-attempt.ts';
 import type { ServiceCaller } from './service-caller.ts';
 
 const CLAIM_AGAIN_MS = 1000;
@@ -25,10 +26,11 @@ export async function requestEffects(
   caller: ServiceCaller,
   request: OperatorRequest | { readonly action: 'claim'; readonly names: readonly string[] },
   signal?: AbortSignal,
+  onRemark?: (remark: CallRemark) => void,
 ): Promise<unknown> {
   const seen = { clientId: caller.clientId, identity: caller.latestFacts?.identity };
   try {
-    return await caller.call(EFFECTS, { ...request, seen } satisfies EffectRequest, signal && { signal });
+    return await caller.call(EFFECTS, { ...request, seen } satisfies EffectRequest, { signal, onRemark });
   } catch (error) {
     throw AeronError.hasCode(error, 'UNKNOWN_CALL') ? new AeronError('EFFECTS_UNAVAILABLE', NO_EFFECTS_YET) : error;
   }
@@ -41,14 +43,19 @@ export class EffectRunner {
   readonly #caller: ServiceCaller;
   readonly #effects: AnyEffects;
   readonly #platform: Platform;
-  readonly #warn: (text: string) => void;
+  readonly #warn: (text: string, stack?: string) => void;
   /** The attempts whose report has not been answered, each with a function that hands it over to another worker. */
   readonly #attempts = new Map<Promise<void>, () => void>();
   readonly #warnedNs = new Map<string, number>();
   #isStopping = false;
   #wake = () => {};
 
-  constructor(caller: ServiceCaller, effects: AnyEffects, platform: Platform, warn: (text: string) => void) {
+  constructor(
+    caller: ServiceCaller,
+    effects: AnyEffects,
+    platform: Platform,
+    warn: (text: string, stack?: string) => void,
+  ) {
     this.#caller = caller;
     this.#effects = effects;
     this.#platform = platform;
@@ -98,9 +105,13 @@ export class EffectRunner {
   /** Returns the time until the next claim. */
   async #claim(names: readonly string[]): Promise<number | undefined> {
     try {
-      const claims = (await requestEffects(this.#caller, { action: 'claim', names })) as Claims;
+      let traces: CallRemark['effects'];
+      const onRemark = ({ effects }: CallRemark): void => {
+        traces = effects;
+      };
+      const claims = (await requestEffects(this.#caller, { action: 'claim', names }, undefined, onRemark)) as Claims;
       for (const effect of claims.claimed) {
-        this.#start(effect);
+        this.#start(effect, { trace: traces?.[effect.key] });
       }
       if (claims.pausedBy !== undefined) {
         const why = claims.pausedBy === 'restore' ? 'because the cluster was restored' : 'by an operator';
@@ -126,7 +137,7 @@ export class EffectRunner {
     }
   }
 
-  #start(effect: ClaimedEffect): void {
+  #start(effect: ClaimedEffect, details: AttemptDetails): void {
     const controller = new AbortController();
     let finish: (end: AttemptEnd) => void;
     let isFinished = false;
@@ -149,7 +160,7 @@ export class EffectRunner {
         // A result that arrives after the timeout is still true.
         if (!isFinished || 'outcome' in end) {
           isFinished = true;
-          resolve(this.#report(effect, end));
+          resolve(this.#report(effect, end, details));
         }
       };
     }).finally(() => this.#attempts.delete(reported));
@@ -158,18 +169,25 @@ export class EffectRunner {
     if (this.#isStopping) {
       handOver();
     } else {
-      void attemptEffect(this.#effects, effect, controller.signal).then((end) => finish(end));
+      void attemptEffect(this.#effects, effect, controller.signal, details).then((end) => finish(end));
     }
   }
 
-  async #report({ name, key, lease, attempt }: ClaimedEffect, end: AttemptEnd): Promise<void> {
+  async #report(
+    { name, key, lease, attempt }: ClaimedEffect,
+    end: AttemptEnd,
+    { span, thrown }: AttemptDetails,
+  ): Promise<void> {
     const what = `effect '${name}' (${key})`;
+    const traceAs = span && 'outcome' in end ? { name: `outcome ${name}`, parent: span } : undefined;
     try {
-      const reason = await this.#caller.call(EFFECTS, { action: 'report', key, lease, end } satisfies EffectRequest);
+      const reason = await this.#caller.call(EFFECTS, { action: 'report', key, lease, end } satisfies EffectRequest, {
+        traceAs,
+      });
       if (reason !== undefined) {
-        this.#note(`gave up ${name}`, `${what} gave up: ${reason}. See \`aeron effects\``);
+        this.#note(`gave up ${name}`, `${what} gave up: ${reason}. See \`aeron effects\``, thrown);
       } else if ('error' in end && end.next === 'retry') {
-        this.#note(`failed ${name}`, `attempt ${attempt} of ${what} failed, and will be retried: ${end.error}`);
+        this.#note(`failed ${name}`, `attempt ${attempt} of ${what} failed, and will be retried: ${end.error}`, thrown);
       }
     } catch (error) {
       this.#note('report', `${what} could not be reported, and may run again: ${messageOf(error)}`);
@@ -177,11 +195,11 @@ export class EffectRunner {
   }
 
   /** Warns at most once a minute for each kind. */
-  #note(kind: string, text: string): void {
+  #note(kind: string, text: string, thrown?: unknown): void {
     const nowNs = this.#platform.clock.nanoTime();
     if (nowNs - (this.#warnedNs.get(kind) ?? -Infinity) >= WARNING_INTERVAL_NS) {
       this.#warnedNs.set(kind, nowNs);
-      this.#warn(printable(text));
+      this.#warn(printable(text), thrown instanceof Error ? formatError(thrown) : undefined);
     }
   }
 

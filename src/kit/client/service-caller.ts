@@ -12,12 +12,15 @@ import {
   type WatchOptions,
 } from '../definition/mod.ts';
 import {
+  type CallRemark,
   encodeCallFor,
   isIdempotencyKey,
   MAX_KEY_LENGTH,
   type ServiceFacts,
   withStampRequest,
+  withTrace,
 } from '../encoding/mod.ts';
+import { type CallSpan, isTracing, type Span, startCallSpan } from '../tracing/mod.ts';
 import {
   cancelled,
   closedError,
@@ -58,6 +61,8 @@ const HEARTBEAT_NS = 600 * SECOND_NS;
  * next one, so longer messages would save little.
  */
 const MAX_BATCH_LENGTH = 4096;
+/** A call without this much room goes without its trace context, so that tracing cannot make it fail. */
+const MAX_TRACE_LENGTH = 32;
 
 export interface ServiceCallerOptions extends SessionsOptions {
   /** The maximum number of calls in flight. */
@@ -66,6 +71,15 @@ export interface ServiceCallerOptions extends SessionsOptions {
   readonly maxMessageLength: number;
   /** The version of the service that the program was written for, which may not be active yet. */
   readonly version?: number | undefined;
+  /** Whether calls get spans if the program has registered OpenTelemetry. A simulation must not depend on that. */
+  readonly isTraced?: boolean;
+}
+
+/** What an effect worker adds. */
+interface OwnCallOptions extends LightCallOptions {
+  readonly onRemark?: (remark: CallRemark) => void;
+  /** Built-in calls are traced only with it. */
+  readonly traceAs?: { readonly name: string; readonly parent: Span } | undefined;
 }
 
 /**
@@ -171,7 +185,29 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    * Calls a command or a query.
    * @throws Rejection; CallError; AeronError INVALID_DURATION
    */
-  call(name: string, input: unknown, options?: LightCallOptions): Promise<unknown> {
+  call(name: string, input: unknown, options?: OwnCallOptions): Promise<unknown> {
+    const span = this.#options.isTraced === true && isTracing() ? this.#startSpan(name, options?.traceAs) : undefined;
+    const result = this.#call(name, input, options, span);
+    return span === undefined ? result : span.endWith(result);
+  }
+
+  #startSpan(name: string, traceAs: OwnCallOptions['traceAs']): CallSpan | undefined {
+    return traceAs === undefined && name.startsWith(BUILT_IN)
+      ? undefined
+      : startCallSpan(
+          this.#latestFacts?.service ?? 'aeron',
+          traceAs?.name ?? name,
+          this.#platform.clock,
+          traceAs?.parent,
+        );
+  }
+
+  #call(
+    name: string,
+    input: unknown,
+    options: OwnCallOptions | undefined,
+    span: CallSpan | undefined,
+  ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const signal = options?.signal;
       if (this.#isClosed) {
@@ -189,7 +225,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const isQuery = this.#queries.includes(name);
       const key = isQuery ? undefined : options?.idempotencyKey;
       const user = options?.user;
-      const bytes = this.#encoded(name, input, key, user);
+      const plain = this.#encoded(name, input, key, user);
+      const hasTrace =
+        span !== undefined && plain.length + Messages.OVERHEAD + MAX_TRACE_LENGTH <= this.#maxMessageLength;
+      const bytes = hasTrace ? withTrace(plain, span.context) : plain;
       const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
       const orderAs = options?.isUnordered ? undefined : this.#kindOf(name, isQuery);
@@ -202,6 +241,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         bytes: orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
         isQuery,
         orderAs,
+        onRemark: span?.onRemark ?? options?.onRemark,
         resolve,
         reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
       };

@@ -44,6 +44,7 @@ export async function openClient(options: ConnectOptions): Promise<object> {
     maxMessageLength: opener.maxMessageLength,
     version,
     giveUpAfterMs,
+    isTraced: platform.name !== 'simulated',
     openSession: (signal, onMessage, memberId) => opener.open(signal, { onMessage }, memberId),
   });
   const closed = caller.closed.then(async (reason) => {

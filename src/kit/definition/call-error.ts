@@ -6,6 +6,8 @@ import { AeronError } from '../../platform/mod.ts';
  */
 export class CallError extends AeronError<string> {
   readonly outcome: 'not applied' | 'unknown';
+  /** The id of a command whose handler has failed, such as '1760.0', for `aeron history --call`. */
+  declare readonly callId?: string;
 
   constructor(
     code: string,

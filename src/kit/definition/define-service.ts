@@ -2,7 +2,16 @@ import { checkNames } from '../../platform/options/mod.ts';
 import type { Access, AnyUser, User } from './access.ts';
 import { checkDefinition } from './check-definition.ts';
 import type { Effect, EffectInputs, OutcomeHandlers } from './effect.ts';
-import type { CheckedHandler, Context, EffectContext, GuardedHandler, Handle, Validator } from './handler.ts';
+import type {
+  CheckedHandler,
+  Context,
+  EffectContext,
+  GuardedHandler,
+  Handle,
+  LogContext,
+  Validator,
+  WithOptionalLog,
+} from './handler.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
 import { withRowsQueries } from './table-topic.ts';
 import type { Topic } from './topic.ts';
@@ -45,17 +54,17 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
  * `Outputs` is inferred from the validator.
  */
 export type Handlers<State, Outputs, Ctx> = {
-  // biome-ignore lint/suspicious/noExplicitAny: a plain function declares the type of its own input
-  readonly [Name in keyof Outputs]: Handle<State, any, Ctx> | CheckedHandler<State, Outputs[Name], Ctx>;
+  readonly [Name in keyof Outputs]: // biome-ignore lint/suspicious/noExplicitAny: a plain function declares the type of its own input
+  Handle<State, any, Ctx & LogContext> | CheckedHandler<State, Outputs[Name], Ctx & LogContext>;
 };
 
 /** Commands and queries can also have access rules, which decide whether `ctx.user` may be undefined. */
-export type Calls<State, Outputs, Ctx, Who, MaybeUser = Ctx & { readonly user?: Who | undefined }> = {
+export type Calls<State, Outputs, Ctx, Who, MaybeUser = Ctx & LogContext & { readonly user?: Who | undefined }> = {
   readonly [Name in keyof Outputs]:
     | Unguarded<State, MaybeUser>
     | CheckedHandler<State, Outputs[Name], MaybeUser>
     | GuardedHandler<State, Outputs[Name], MaybeUser, Exclude<Access, 'user'>>
-    | GuardedHandler<State, Outputs[Name], Ctx & { readonly user: Who }, 'user'>;
+    | GuardedHandler<State, Outputs[Name], Ctx & LogContext & { readonly user: Who }, 'user'>;
 };
 
 /** The compiler selects an alternative by `access` only if all of them declare it. */
@@ -148,7 +157,15 @@ export function defineService<
       OutcomeHandlers<State, Effects, Context<Payloads<TimerNames>, Messages<Topics>> & ContextFor<NoInfer<Effects>>>
     >
   >,
-): Service<State, Commands, Queries, Timers, Topics, GivenUser, Effects> {
+): Service<
+  State,
+  WithOptionalLog<Commands>,
+  WithOptionalLog<Queries>,
+  WithOptionalLog<Timers>,
+  Topics,
+  GivenUser,
+  Effects
+> {
   const service = {
     version: 1,
     queries: {},
@@ -165,5 +182,5 @@ export function defineService<
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');
   checkDefinition(service as unknown as AnyService);
   Object.assign(service, { queries: withRowsQueries(service.queries, service.topics) ?? service.queries });
-  return Object.freeze(service) as unknown as Service<State, Commands, Queries, Timers, Topics, GivenUser, Effects>;
+  return Object.freeze(service) as never;
 }

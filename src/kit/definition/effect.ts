@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { checkNames, type Duration, durationMs } from '../../platform/options/mod.ts';
+import type { LogContext } from './handler.ts';
 
 export interface EffectOptions {
   /** How long one attempt may take, up to a day; '30s' by default. It is also how long the crash of a worker delays its effects. */
@@ -63,7 +64,7 @@ export type OutcomeHandlers<State, Effects, Ctx> = {
   readonly [Name in keyof Effects]?: (
     state: State,
     outcome: Effects[Name] extends Effect<infer Input, infer Result> ? EffectOutcome<Input, Result> : never,
-    context: Ctx,
+    context: Ctx & LogContext,
   ) => void;
 };
 

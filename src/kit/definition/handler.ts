@@ -1,3 +1,4 @@
+import type { ServiceLog } from '../../platform/mod.ts';
 import type { Duration } from '../../platform/options/mod.ts';
 import type { Access, User } from './access.ts';
 
@@ -20,6 +21,8 @@ export interface Context<Timers = AnyNames, Topics = AnyNames> {
   readonly caller: Caller | undefined;
   /** The end user on whose behalf the call was made; undefined for visitors, programs and timers. */
   readonly user?: User | undefined;
+  /** Every handler has it. It is optional here for handwritten contexts; a helper can ask for `Context & LogContext`. */
+  readonly log?: ServiceLog;
 
   /** Schedules the timer `timer` of the definition to run once, after `delay`. */
   after<Name extends string, Payload, Table = Timers>(
@@ -54,6 +57,25 @@ export interface Context<Timers = AnyNames, Topics = AnyNames> {
     message: ValueFor<NoInfer<Table>, Name, Message>,
   ): void;
 }
+
+/** What the context of a handler has as well. */
+export interface LogContext {
+  /** Writes to the member's log, on the leader only: `ctx.log.info('sold', { seat })`. See docs/build/debugging.md. */
+  readonly log: ServiceLog;
+}
+
+/** The handlers of a definition, which a unit test can call with a handwritten context that has no `log`. */
+export type WithOptionalLog<Handlers> = { [Name in keyof Handlers]: HandlerWithOptionalLog<Handlers[Name]> };
+
+type HandlerWithOptionalLog<Handler> = Handler extends (
+  state: infer State,
+  input: infer Input,
+  context: infer Ctx,
+) => infer Result
+  ? Ctx extends LogContext
+    ? (state: State, input: Input, context: Omit<Ctx, 'log'> & Partial<LogContext>) => Result
+    : Handler
+  : { [Key in keyof Handler]: Key extends 'handle' | 'when' ? HandlerWithOptionalLog<Handler[Key]> : Handler[Key] };
 
 /** What the context has as well in a service with effects. A helper can list their inputs: `EffectContext<{ mail: Mail }>`. */
 export interface EffectContext<Effects = AnyNames> {

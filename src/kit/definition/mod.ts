@@ -30,6 +30,7 @@ export type {
   CheckedHandler,
   Context,
   EffectContext,
+  LogContext,
   TimerOptions,
   ValidationIssue,
   Validator,

@@ -40,6 +40,11 @@ export function propertiesOf(object: object): Record<string, unknown> {
 /** Stored once, because the determinism guard replaces `Date` by a proxy, and reading its prototype would dominate the time. */
 const DATE: unknown = Date.prototype;
 
+/** Unlike `instanceof`, it works while the fake timers of a test have replaced `Date`. */
+export function isDate(value: unknown): value is Date {
+  return Object.prototype.toString.call(value) === '[object Date]';
+}
+
 /** @throws NotPlain if it is an object of another kind */
 export function kindOf(value: object): Kind {
   switch (Object.getPrototypeOf(value)) {
@@ -91,6 +96,10 @@ function unusualKindOf(value: object): Kind {
   const maker = Object.hasOwn(prototype, 'constructor') ? prototype.constructor : undefined;
   if (maker?.name === name && Object.hasOwn(KINDS, name)) {
     return KINDS[name]!;
+  }
+  // The fake timers of Jest and Vitest replace `Date` by a subclass with this mark.
+  if (name === 'Date' && maker?.isFake === true) {
+    return 'date';
   }
   throw new NotPlain(
     name === 'Promise'

@@ -65,6 +65,10 @@ const FIRST_FORMATS = {
   followedTables: 7,
   /** An import compares each given row with the stored one at every depth, and can replace rows. */
   checkedImports: 7,
+  /** Reading a date or bytes does not change the hash of the state, so a debugger may do it on one member. */
+  unhashedReads: 8,
+  /** Libraries may schedule work and write to open files: see `platform/guard/guarded.ts`. */
+  libraryOutput: 8,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;

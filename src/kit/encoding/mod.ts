@@ -23,6 +23,15 @@ export {
   OutcomeCode,
   READ_FORMAT,
 } from './call-batch.ts';
+export {
+  type CallRemark,
+  contextOfTrace,
+  remarkIn,
+  type TraceContext,
+  traceIdOf,
+  traceIn,
+  withTrace,
+} from './call-trace.ts';
 export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-name.ts';
 export { Collisions } from './collisions.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
@@ -55,7 +64,7 @@ export {
 export { hashOf, hashOfBytes } from './hash.ts';
 export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
-export { KIND, kindOf, PROPERTIES, TABLE, type TableSummary } from './kinds.ts';
+export { isDate, KIND, kindOf, PROPERTIES, summaryOf, TABLE, type TableSummary } from './kinds.ts';
 export { type FormatRule, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { LogRules } from './log-rules.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';

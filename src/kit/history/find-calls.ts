@@ -2,7 +2,9 @@ import { printable } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { Report } from '../../threads/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
+import { placeOf } from '../host/mod.ts';
 import { type AppliedCall, BRIEF, FULL } from './applied-call.ts';
+import { CallProbe } from './call-probe.ts';
 import type { Code } from './code.ts';
 import { find, pathIn } from './look.ts';
 import type { MemberLog, Stretch } from './member-log.ts';
@@ -43,11 +45,19 @@ export function findCall(log: MemberLog, code: Code, id: string, report: Report<
       found = call.facts.index === index ? call.describe() : found;
     },
   };
+  const { core } = replay.service.kit;
+  const probe = new CallProbe(placeOf(position, index), core, () =>
+    report(() => ({ done: 1, total: 1, isWaiting: true }), true),
+  );
+  core.observers = [...core.observers, probe];
   replay.advance(to.position, onStep);
+  if (probe.failure !== undefined) {
+    throw probe.failure;
+  }
   if (found === undefined) {
     throw new AeronError('INVALID_POSITION', `the log has no command or timer ${id}; take the id from the history`);
   }
-  return found;
+  return probe.lines.length === 0 ? found : { ...found, logs: probe.lines };
 }
 
 /** Searches a log for calls, from snapshot to snapshot, the latest stretch first. */

@@ -1,5 +1,6 @@
+import type { ListenAddress } from '../../agrona/internal.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
-import { type Report, serveTasks } from '../../threads/mod.ts';
+import { followDebugger, prepareDebugging, type Report, serveTasks } from '../../threads/mod.ts';
 import type { TextChunk, TextOptions } from '../transfer/mod.ts';
 import { loadCode, loadModule } from './code.ts';
 import { CallSearch, findCall } from './find-calls.ts';
@@ -26,7 +27,11 @@ const tasks = {
     using log = new MemberLog(platform, source.directory);
     return new CallSearch(log, await loadCode(source, log), options, report).run();
   },
-  async call([source, id]: readonly [Source, string], report: Report<Progress>) {
+  async call([source, id, inspect]: readonly [Source, string, ListenAddress | undefined], report: Report<Progress>) {
+    if (inspect !== undefined) {
+      prepareDebugging(inspect, undefined);
+      followDebugger();
+    }
     using log = new MemberLog(platform, source.directory);
     return findCall(log, await loadCode(source, log), id, report);
   },

@@ -1,3 +1,4 @@
+import type { ListenAddress } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { TaskProcess } from '../../threads/mod.ts';
 import type { TextChunk, TextOptions } from '../transfer/mod.ts';
@@ -98,10 +99,15 @@ export async function historyOf(
 
 /**
  * Returns one call, with everything that it has changed, and with longer texts than a history has.
+ * @param inspect where to wait for a debugger, which then stops in the handler
  * @throws as `openState`
  */
-export async function callAt(source: Source, id: string, { onProgress, signal }: Watch = {}): Promise<Call> {
-  return replaying(signal, (replayer) => replayer.run('call', [source, id], onProgress));
+export async function callAt(
+  source: Source,
+  id: string,
+  { onProgress, signal, inspect }: Watch & { readonly inspect?: ListenAddress | undefined } = {},
+): Promise<Call> {
+  return replaying(signal, (replayer) => replayer.run('call', [source, id, inspect], onProgress));
 }
 
 /**

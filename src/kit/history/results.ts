@@ -1,3 +1,5 @@
+import type { LogLine } from '../../platform/mod.ts';
+
 /** The questions and answers of this module, as plain data. Times are in milliseconds since 1970, positions in bytes. */
 
 /** Where the log and the code of a service are. */
@@ -29,6 +31,8 @@ export interface Range {
 export interface Progress {
   readonly done: number;
   readonly total: number;
+  /** Set when the replay has reached its call, and waits for a debugger. */
+  readonly isWaiting?: boolean;
 }
 
 /** A value for people. */
@@ -142,6 +146,8 @@ export interface Call extends Moment {
   readonly moreChanges: number;
   /** In a comparison: the first effects and topic messages of the call, if it has any. */
   readonly outputs?: readonly Output[];
+  /** For a single call: the first lines that its handler has logged, at every level, if there are any. */
+  readonly logs?: readonly LogLine[];
 }
 
 export interface Output {

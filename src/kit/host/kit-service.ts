@@ -6,11 +6,12 @@ import {
   type Cluster,
   type ClusteredService,
   ClusterRole,
+  linesOf,
   type NewLeadershipTerm,
   nameHandlers,
   restWhen,
 } from '../../cluster/service/mod.ts';
-import { guarded, inTimeZone, unguarded, useTimeZone } from '../../platform/guard/mod.ts';
+import { guarded, inTimeZone, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
@@ -21,10 +22,12 @@ import { GracefulStop } from './graceful-stop.ts';
 import { MAX_BATCH_LENGTH } from './leader/egress.ts';
 import { Expiry } from './leader/expiry.ts';
 import { Leader } from './leader/leader.ts';
+import { withoutRepetitions } from './leader/paused-queries.ts';
 import type { RunWithin } from './leader/query-limit.ts';
 import type { ServiceThread } from './leader/slow-queries.ts';
 import { callerInCopy } from './machine/access.ts';
 import type { CallObserver } from './machine/call-observer.ts';
+import { CallRemarks } from './machine/call-remarks.ts';
 import { type ClientMessage, decodeMessage } from './machine/client-messages.ts';
 import type { LogEntry } from './machine/handler-context.ts';
 import type { ServiceCore } from './machine/service-core.ts';
@@ -54,6 +57,8 @@ export interface HostOptions extends RoleOptions, VerificationOptions {
   readonly heapLimit?: number;
   /** Starts the watchdog that interrupts queries. A simulation has none. */
   readonly watchdog?: () => RunWithin;
+  /** Set if a debugger can attach. Returns how often one has paused the process. */
+  readonly pauseCount?: (() => number) | undefined;
   /** Whether `topicCursor` omits the timeline, so that results follow from the log alone, as `simulate` checks. */
   readonly hasPlainCursors?: boolean;
   readonly observers?: readonly CallObserver[];
@@ -168,7 +173,7 @@ export class KitService implements ClusteredService {
     offset: number,
     length: number,
   ): void {
-    useTimeZone(this.core.timeZone);
+    this.core.instructGuard();
     const message = decodeMessage(buffer, offset, length, this.format);
     const entry = this.#entry(timestamp);
     if (message?.kind === 'digest') {
@@ -185,7 +190,7 @@ export class KitService implements ClusteredService {
   }
 
   onTimerEvent(correlationId: bigint, timestamp: bigint): void {
-    useTimeZone(this.core.timeZone);
+    this.core.instructGuard();
     const entry = this.#entry(timestamp);
     if (correlationId === timerIdOf(this.#cluster, TIMER_ID)) {
       this.#timerMs = undefined;
@@ -238,7 +243,7 @@ export class KitService implements ClusteredService {
       this.#skipped = unguarded(() => readSkippedCalls(this.#directory, this.#cluster.aeron.context.platform));
       this.core.skipped = this.#skipped;
     }
-    useTimeZone(this.core.timeZone);
+    this.core.instructGuard();
     this.upgrade.onTerm(appVersion);
     this.core.releases.onTerm(this.#entry(timestamp).nowMs);
     this.#leader.onTerm();
@@ -305,7 +310,10 @@ export class KitService implements ClusteredService {
     const all = [onBegin && { onBegin }, this.#statistics, ...(this.#options.observers ?? [])];
     this.#skipped = unguarded(() => readSkippedCalls(this.#directory, platform));
     const code = new ReleaseCode(this.#options.releases, this.#directory, report);
+    const remarks = new CallRemarks(platform.clock);
     const onCore = (core: ServiceCore) => {
+      core.remarks = remarks;
+      core.callLog.lines = linesOf(cluster);
       this.#statistics?.addHandlers(core.service);
       core.skipped = this.#skipped;
       core.state.tableLimits.heapLength = this.#options.heapLimit ?? Infinity;
@@ -316,6 +324,10 @@ export class KitService implements ClusteredService {
     this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore });
     const parts = { program, cluster, members, report, role: this.#role, upgrade: this.upgrade, thread: this.#thread };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
+    if (this.#options.pauseCount !== undefined) {
+      const { egress } = this.#leader;
+      egress.query = withoutRepetitions(egress.query!, platform.clock, this.#options.pauseCount);
+    }
     this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
     this.#leader.egress.describeRelease = () =>
       unguarded(() => code.source?.describe?.(this.core.releases.table, code.directory));

@@ -1,3 +1,4 @@
+import { isTracing, traceRequest } from '../tracing/mod.ts';
 import { notApplied } from '../wire/mod.ts';
 import { EventRoutes } from './event-routes.ts';
 import type { Incoming, Reply } from './exchange.ts';
@@ -70,15 +71,17 @@ export class Gateway {
       );
     }
     const statedMs = deadlineOf(/;\s*deadline="?([^\s",;]*)/.exec(request.header('accept') ?? '')?.[1]);
+    const call = (): Promise<unknown> =>
+      this.service.limited(
+        request,
+        (pending) => this.#call(request, first, method, pending, expected, statedMs !== undefined),
+        statedMs,
+      );
     return (
       wrongMethod(request, CALLING) ??
-      this.service
-        .limited(
-          request,
-          (pending) => this.#call(request, first, method, pending, expected, statedMs !== undefined),
-          statedMs,
-        )
-        .then((result) => (result instanceof ExpectedUser ? result.refusal : resultReply(result, form)))
+      (isTracing() ? traceRequest(`${basePath}/${first}`, (name) => request.header(name), call) : call()).then(
+        (result) => (result instanceof ExpectedUser ? result.refusal : resultReply(result, form)),
+      )
     );
   }
 

@@ -1,7 +1,7 @@
 import { messageOf } from '../../agrona/internal.ts';
 import type { MemberDirectory } from '../../cluster/files/mod.ts';
-import { unguarded } from '../../cluster/service/mod.ts';
-import { abandonNode, acceptCallsWhileBusy, callBusyThread } from '../../launch/internal.ts';
+import { abandonNode, acceptCallsWhileBusy, callBusyThread, isPaused } from '../../launch/internal.ts';
+import { unguarded } from '../../platform/guard/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { type CallObserver, isHandlerTitle, placeOf, readInterruptedCall, SKIPPED_CALLS_FILE } from '../host/mod.ts';
@@ -89,7 +89,7 @@ export function watchHandlers(
   const onTick = () => {
     const [number, runs, position, run, threadId] = running as unknown as [number, number, number, number, number];
     const place = placeOf(position, run);
-    ticks = number !== 0 && runs === lastRun ? ticks + 1 : 0;
+    ticks = number !== 0 && runs === lastRun && !isPaused() ? ticks + 1 : 0;
     lastRun = runs;
     if (ticks === 0) {
       settle();

@@ -3,7 +3,7 @@ import { arrayIndexIn } from '../encoding/mod.ts';
 import { type ArraySource, READING, startOf } from './array-reading.ts';
 import { ALL } from './reads.ts';
 import { NODE, TrackedNode } from './transaction.ts';
-import { arrayTarget, CALL, REFUSED, type Target } from './view-target.ts';
+import { arrayTarget, CALL, REFUSED, TARGET, type Target } from './view-target.ts';
 
 type ArrayTarget = Target<unknown[]>;
 
@@ -55,8 +55,8 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
   }
 
   get(target: ArrayTarget, key: string | symbol): unknown {
-    if (key === NODE) {
-      return this;
+    if (key === NODE || key === TARGET) {
+      return key === NODE ? this : target;
     }
     const call = target[CALL];
     this.transaction.check(this, call);

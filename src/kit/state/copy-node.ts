@@ -11,25 +11,29 @@ export class CopyNode extends TrackedNode {
   constructor(transaction: Transaction, stored: object, parent?: TrackedNode, key?: unknown) {
     super(transaction, stored, parent, key);
     this.isReusable = false;
-    if (transaction.isWritable) {
+    if (transaction.isWritable && !transaction.isPeeking) {
       transaction.finishLater(this);
     }
   }
 
   protected newView(): Date | Uint8Array {
     const { source } = this;
-    return source instanceof Date ? new Date(source) : source.slice();
+    return source instanceof Uint8Array ? source.slice() : new Date(source);
   }
 
   override isChangedInPlace(): boolean {
     const stored = this.source;
-    return stored instanceof Date
+    return !(stored instanceof Uint8Array)
       ? !Object.is(stored.getTime(), (this.view as Date).getTime())
       : stored.some((byte, index) => byte !== (this.view as Uint8Array)[index]);
   }
 
+  override isOnlyRead(): boolean {
+    return !this.isChangedInPlace();
+  }
+
   override finish(): unknown {
-    if (this.source instanceof Date) {
+    if (!(this.source instanceof Uint8Array)) {
       this.source.setTime((this.view as Date).getTime());
     } else {
       this.source.set(this.view as Uint8Array);

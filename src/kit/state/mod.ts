@@ -31,6 +31,7 @@
  * | `kept-nodes.ts` | a cache of views for later calls |
  * | `entries-node.ts` | adding and deleting entries so that a rollback restores their order |
  * | `object-node.ts`, `array-node.ts`, `map-node.ts`, `set-node.ts`, `copy-node.ts` | a view for each kind of object |
+ * | `view-mirror.ts` | what a debugger shows for a view |
  * | `array-reading.ts` | read-only array methods |
  * | `table-node.ts`, `span-index.ts`, `span-tree.ts` | transactions and live queries for `kit/table` |
  */

@@ -4,7 +4,7 @@ import { storeOf } from '../table/mod.ts';
 import { type Entries, EntriesNode } from './entries-node.ts';
 import { KEYS } from './reads.ts';
 import { NODE } from './transaction.ts';
-import { CALL, objectTarget, REFUSED, type Target } from './view-target.ts';
+import { CALL, objectTarget, REFUSED, TARGET, type Target } from './view-target.ts';
 
 type Plain = Record<string, unknown>;
 
@@ -70,6 +70,9 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
     }
     if (key === NODE) {
       return this;
+    }
+    if (key === TARGET) {
+      return target;
     }
     if (key === PROPERTIES) {
       return this.properties(target);

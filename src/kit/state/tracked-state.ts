@@ -1,4 +1,4 @@
-import { explained, type LogFormat, LogRules, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { explained, isDate, type LogFormat, LogRules, NEWEST_FORMAT } from '../encoding/mod.ts';
 import { copyState, storeOf, type Tables, tablesIn } from '../table/mod.ts';
 import { ArrayNode } from './array-node.ts';
 import { type CallNotes, mayChange, notesOf } from './call-notes.ts';
@@ -9,6 +9,7 @@ import type { Reads } from './reads.ts';
 import { SetNode } from './set-node.ts';
 import { TableNode } from './table-node.ts';
 import { type TrackedNode, Transaction } from './transaction.ts';
+import { ViewMirror } from './view-mirror.ts';
 
 /**
  * The transactional state of a service. Reading `writable` or `readable` starts a transaction, and `commit` or
@@ -29,6 +30,7 @@ export class TrackedState<S> {
   beforeCommit: (() => void) | undefined;
   readonly #transaction: Transaction;
   #isOpen = false;
+  #mirror: (() => () => void) | undefined;
 
   /**
    * @param isDecoded whether the state comes from `decode`, and nothing else refers to it. It then needs no copy, for which a large one has no memory.
@@ -86,6 +88,27 @@ export class TrackedState<S> {
       // It may have written to a copy. A view refuses that with READ_ONLY_STATE, and names the place.
       this.rollback();
       return query(this.readable);
+    }
+  }
+
+  /** Records the views of later calls for a debugger. Returns `ViewMirror.fill`. */
+  mirror(): () => () => void {
+    if (this.#mirror === undefined) {
+      const mirror = new ViewMirror(this.#transaction);
+      this.#mirror = () => mirror.fill();
+    }
+    return this.#mirror;
+  }
+
+  /** Runs an action that reads views, without an effect on the transaction or on live queries. */
+  peek<Result>(read: () => Result): Result {
+    const transaction = this.#transaction;
+    const { reads, isPeeking } = transaction;
+    [transaction.reads, transaction.isPeeking] = [undefined, true];
+    try {
+      return read();
+    } finally {
+      [transaction.reads, transaction.isPeeking] = [reads, isPeeking];
     }
   }
 
@@ -169,7 +192,7 @@ function createNode(stored: object, transaction: Transaction, parent?: TrackedNo
   if (stored instanceof Set) {
     return new SetNode(transaction, stored, parent, key);
   }
-  if (stored instanceof Uint8Array || Object.prototype.isPrototypeOf.call(DATE, stored)) {
+  if (stored instanceof Uint8Array || (Object.getPrototypeOf(stored) !== Object.prototype && isDate(stored))) {
     return new CopyNode(transaction, stored, parent, key);
   }
   if (parent?.parent === undefined && storeOf(stored) !== undefined) {
@@ -177,6 +200,3 @@ function createNode(stored: object, transaction: Transaction, parent?: TrackedNo
   }
   return new ObjectNode(transaction, stored, parent, key);
 }
-
-/** Stored once, because the determinism guard replaces `Date` by a proxy, which is slow to read. */
-const DATE: object = Date.prototype;

@@ -5,6 +5,7 @@ import {
   explained,
   fillCopy,
   hashOf,
+  hasRule,
   isOwn,
   type LogFormat,
   type LogRules,
@@ -103,6 +104,10 @@ export abstract class TrackedNode {
   isChangedInPlace(): boolean {
     return false;
   }
+  /** Whether `finish` has nothing to do. */
+  isOnlyRead(): boolean {
+    return false;
+  }
   /** Returns the length in bytes of the data that `finish` will remove, minus that of the data that it will add. */
   deferredLength(): number {
     return 0;
@@ -187,6 +192,8 @@ export class Transaction {
   isWritable = false;
   /** Whether the current call, a query, may get frozen copies in place of views. */
   showsCopies = false;
+  /** Whether reads must leave no trace, because only this member makes them. */
+  isPeeking: boolean = false;
   /** Records what the current call reads, if it is a live query. */
   reads: Reads | undefined;
   /** Sees each commit that can no longer fail, before its deferred changes are made. */
@@ -252,6 +259,11 @@ export class Transaction {
     const known = this.amongFew(stored);
     if (known !== undefined) {
       return known.view;
+    }
+    if (this.isPeeking) {
+      return (
+        this.written?.get(stored)?.given ?? (this.nodeOf(stored) ?? this.createNode(stored, this, parent, key)).view
+      );
     }
     const kept = this.kept.isEmpty ? undefined : (this.kept.get(stored, this) as TrackedNode | undefined);
     if (kept === undefined) {
@@ -327,6 +339,12 @@ export class Transaction {
    * @throws AeronError READ_ONLY_STATE
    */
   checkWritable(node: TrackedNode, key: unknown): void {
+    if (this.isPeeking) {
+      throw new AeronError(
+        'READ_ONLY_STATE',
+        'a debugger cannot change the state, because a replay would not; call a command',
+      );
+    }
     if (!this.isWritable) {
       throw new AeronError(
         'READ_ONLY_STATE',
@@ -460,7 +478,9 @@ export class Transaction {
     this.listener?.onCommit(this);
     let written = 0;
     for (const node of this.unfinished ?? []) {
-      written = hashOf(node.finish(), node.hashOfPlace(written));
+      if (!node.isOnlyRead() || !hasRule(this.format, 'unhashedReads')) {
+        written = hashOf(node.finish(), node.hashOfPlace(written));
+      }
     }
     for (let note = this.lastNote; isHashed && note !== undefined; note = note.before) {
       written = hashOf(note.stored, hashOf(note.key, note.node.hashOfPlace(written)));
@@ -487,6 +507,7 @@ export class Transaction {
     this.nodeCount = 0;
     this.reusedCount = 0;
     this.showsCopies = false;
+    this.isPeeking = false; // A time limit may have interrupted a query.
     this.index = undefined;
     this.written = undefined;
     this.lastNote = undefined;

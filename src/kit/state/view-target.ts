@@ -3,6 +3,9 @@ const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 /** The key under which a target has the number of the call that created its view. */
 export const CALL = Symbol('call');
 
+/** The key under which a view returns its target. */
+export const TARGET = Symbol('target');
+
 /** The target of a proxy, which its traps get as the first argument. */
 export type Target<T extends object = object> = T & { readonly [CALL]: number };
 

@@ -1,5 +1,8 @@
 import { encodePrincipal } from '../../agrona/internal.ts';
+import { ServiceLines } from '../../cluster/service/mod.ts';
 import { guarded, installGuard, unguarded } from '../../platform/guard/mod.ts';
+import type { LogLine } from '../../platform/mod.ts';
+import { TestLog } from '../../simulation/test-log/mod.ts';
 import { type Outcome, settle } from '../client/mod.ts';
 import {
   type AnyService,
@@ -37,7 +40,12 @@ const START_MS = Date.UTC(2026, 0, 1);
 export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> &
   MockMembers<StateOf<Defined>> &
   WithQueries<keyof QueriesOf<Defined>> &
-  Omit<MockEffects, keyof ServiceClient<Defined>>;
+  Omit<MockEffects & MockLogs, keyof ServiceClient<Defined>>;
+
+interface MockLogs {
+  /** The lines of `ctx.log` at all levels, oldest first. Those from 'info' on, or from AERON_LOG_LEVEL, are also printed. */
+  readonly logs: readonly LogLine[];
+}
 
 export type StateOf<Defined> =
   Defined extends Service<infer State, infer _Commands, infer _Queries, infer _Timers, infer _Topics> ? State : never;
@@ -64,7 +72,7 @@ type MockCallOptions<Options = CallOptions> =
 export interface MockMembers<State> {
   /** Cluster time in milliseconds since 1970. It changes only by `advance`. */
   readonly now: number;
-  /** The current state of the service. Use commands to change it. */
+  /** The state of the service. It is live: later calls change what you have read from it. Use commands to change it. */
   readonly state: State;
   /** The pending timers, ordered by deadline. */
   readonly timers: readonly MockTimer[];
@@ -109,7 +117,7 @@ export function mockCluster<Defined>(
   const { commands, queries } = service as AnyService;
   const mock = new Mock(service as AnyService, options.effects);
   for (const name of [...Object.keys(commands), ...Object.keys(queries)]) {
-    if (!(name in mock) || name === 'effects' || name === 'runEffects') {
+    if (!(name in mock) || ['effects', 'runEffects', 'logs'].includes(name)) {
       const value = (input?: unknown, options?: MockCallOptions) => mock.call(name, input, options);
       Object.defineProperty(mock, name, { value, configurable: true, writable: true });
     }
@@ -137,11 +145,12 @@ function asMember<Result>(action: () => Result): Result {
 
 let isGuardInstalled = false;
 
-class Mock implements MockMembers<unknown>, MockEffects {
+class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   now = START_MS;
   readonly #core: ServiceCore;
   readonly #watches: MockWatches;
   readonly #fakes: unknown;
+  readonly #log = new TestLog();
   #position = 0;
   /** By principal. */
   readonly #clientIds = new Map<string, number>();
@@ -156,11 +165,18 @@ class Mock implements MockMembers<unknown>, MockEffects {
         this.#failure ??= error.cause ?? error;
       },
     );
+    // Its clock advances by a second for each line, so that none is dropped.
+    let nowNs = 0;
+    this.#core.callLog.lines = new ServiceLines(this.#log, { nanoTime: () => (nowNs += 1e9) });
     this.#watches = new MockWatches(this.#core, (call, credential) => this.#apply(call, credential));
   }
 
   get state(): unknown {
     return this.#core.state.raw;
+  }
+
+  get logs(): readonly LogLine[] {
+    return this.#log.lines;
   }
 
   get timers(): readonly MockTimer[] {

@@ -20,6 +20,7 @@ import {
   SimulatedWorld,
   Story,
 } from '../../simulation/internal.ts';
+import { TestLog } from '../../simulation/test-log/mod.ts';
 import { type AnyEffects, type AnyService, CallError, Rejection } from '../definition/mod.ts';
 import type { ReleaseSource } from '../host/mod.ts';
 import { checkedService, type Inspection } from './checked-service.ts';
@@ -109,6 +110,7 @@ class SimulatedRun implements Inspection, ClusterUnderTest {
     const slowQueries = faults.includes('slow queries') ? Draw.seeded(seed, 'slow queries') : undefined;
     this.cluster = SimulatedCluster.launch(this.world, {
       memberCount: members,
+      serviceLog: new TestLog(true),
       newService: (id) => checkedService(this.#programs[id]!(), id, this, slowQueries),
       onError: (_id, _component, error) => {
         if (AeronError.hasCode(error, 'UPGRADE_FAILED')) {

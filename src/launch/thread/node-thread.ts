@@ -3,12 +3,20 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { AeronError } from '../../agrona/internal.ts';
 import { derivedPlatform, type LogLine, StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
-import { DirectOutput, describeError, received, withProperties } from '../../threads/mod.ts';
+import {
+  DirectOutput,
+  describeError,
+  followDebugger,
+  listenForDebugger,
+  received,
+  withProperties,
+} from '../../threads/mod.ts';
 import { loadComponents } from '../components.ts';
 import { newErrorPrinter } from '../error-printer.ts';
 import { newLog } from '../log.ts';
 import { NodeLoop } from '../node-loop.ts';
 import { whenAbandoned } from './abandon-node.ts';
+import { runWithEventLoop } from './event-loop-turns.ts';
 import { ControlWord, type FromThread, type ToThread } from './node-in-thread.ts';
 
 /**
@@ -23,8 +31,11 @@ await runNode(workerData as ToThread);
 
 /** Launches the components of a node, reports that they are ready, and runs them until they end or are told to end. */
 async function runNode({ node, properties, control, standIn }: ToThread): Promise<void> {
-  // The console of a worker writes through the event loop, which is blocked while the node runs.
-  globalThis.console = new Console({ stdout: new DirectOutput(1), stderr: new DirectOutput(2) });
+  // The output of a worker goes through the event loop, which is blocked while the node runs.
+  const [stdout, stderr] = [new DirectOutput(1), new DirectOutput(2)];
+  globalThis.console = new Console({ stdout, stderr });
+  process.stdout.write = stdout.write.bind(stdout);
+  process.stderr.write = stderr.write.bind(stderr);
   const say = (message: FromThread) => parentPort!.postMessage(message);
   const { parts, reports, warn, log, lines } = received(node, (callbackId, given) => {
     if (Atomics.load(control, ControlWord.PENDING_CALLS) < MAX_PENDING_CALLS) {
@@ -58,14 +69,14 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
     return Atomics.load(control, ControlWord.END) !== 0;
   };
   try {
+    if (parts.services !== undefined) {
+      followDebugger();
+      listenForDebugger();
+    }
     const components = await loadComponents(parts, platform, log.service);
     Atomics.store(control, ControlWord.HAS_LOADED, 1);
-    loop = new NodeLoop(
-      components,
-      platform,
-      { errorHandler: newErrorPrinter(platform.clock, newLog(log, platform.clock)), ...reports },
-      isToldToEnd,
-    );
+    const { errorHandler = newErrorPrinter(platform.clock, newLog(log, platform.clock)) } = reports;
+    loop = new NodeLoop(components, platform, { ...reports, errorHandler }, isToldToEnd);
     whenAbandoned((reason) => {
       try {
         loop?.close();
@@ -75,7 +86,7 @@ async function runNode({ node, properties, control, standIn }: ToThread): Promis
       }
     });
     say({ kind: 'ready', facts: loop.facts });
-    loop.run();
+    await runWithEventLoop(loop, platform.clock, (text) => errorHandler('asynchronous work of a service', text));
     say({ kind: 'ended' });
   } catch (error) {
     say({ kind: 'failed', error: describeError(error) });

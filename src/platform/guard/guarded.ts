@@ -10,6 +10,8 @@ interface ReplicatedCallback {
   readonly isOfKit: boolean;
   /** The calls that are allowed to code in node_modules, which may then create promises too. */
   readonly allowedToLibraries?: RegExp;
+  /** See `GuardState.libraryOutput`. Parts of the kit keep that of their callback. */
+  readonly libraryOutput?: GuardState['libraryOutput'];
   /** If set, it gets the errors of refused calls, which then run. Promises are allowed. */
   readonly onRefusal?: (error: AeronError) => void;
   /** The promises created by the callback, each with the error that says where; undefined if there are none. */
@@ -17,6 +19,18 @@ interface ReplicatedCallback {
 }
 
 const LOADING_CALLS: RegExp = /^(new )?(Date|Intl|Math|Promise|performance|process\.(env|cwd))\b/;
+
+/**
+ * What libraries may do although a service may not: schedule work, and write to an open file. These calls return nothing that
+ * differs between members. A logger makes them only when it is idle, so refusing them would fail a call on some members only.
+ */
+const OUTPUT_CALLS: RegExp =
+  /^((timers\.)?set(Timeout|Interval|Immediate)|queueMicrotask|process\.nextTick|fs\.(writev?|fsync|fdatasync)(Sync)?)\(/;
+const FOR_LIBRARIES: Exclude<Advice, string> = {
+  clustered:
+    'To log, use `cluster.log`. If the library only records a log line, a metric or a span, call it inside `unguarded`.',
+  kit: 'To log, use `ctx.log`. If the library only records a log line, a metric or a span, call it inside `unguarded`.',
+};
 
 interface GuardState {
   /** The callback that is running; undefined outside of guarded callbacks. */
@@ -27,6 +41,10 @@ interface GuardState {
   clock?: { readonly now: number } | undefined;
   /** What a release that is loading gets in place of the machine's values. */
   loading?: { readonly env: Record<string, unknown>; randomCount: number } | undefined;
+  /** Whether libraries may make the `OUTPUT_CALLS`. Entries from earlier versions of aeron-ts keep the refusal. */
+  libraryOutput?: boolean | (() => boolean) | undefined;
+  /** Whether a service may have started asynchronous work in this thread. */
+  needsEventLoop?: boolean;
   /** Whether the functions of `Date` are replaced although there are no `users`. */
   hasDates?: boolean;
   refusal?: AeronError;
@@ -52,8 +70,9 @@ export const guard = ((globalThis as Record<symbol, unknown>)[Symbol.for('aeron-
 export function guarded<Given extends unknown[], Result>(
   name: string,
   callback: (...given: Given) => Result,
+  libraryOutput: GuardState['libraryOutput'] = true,
 ): (...given: Given) => Result {
-  return guardedAs({ name, isOfKit: false, promises: undefined }, callback);
+  return guardedAs({ name, isOfKit: false, promises: undefined, libraryOutput }, callback);
 }
 
 /** Guards the top-level code of a module. Libraries such as lodash read the clock or the environment there, to no effect. */
@@ -79,6 +98,7 @@ function guardedAs<Given extends unknown[], Result>(
     guard.clock = undefined;
     guard.timeZone = replicated.isOfKit ? timeZone : undefined;
     guard.running = replicated;
+    guard.libraryOutput = replicated.libraryOutput ?? guard.libraryOutput;
     try {
       const result = callback(...given);
       if (replicated.promises !== undefined && !(result instanceof Promise)) {
@@ -123,6 +143,16 @@ export function useClock(clock: { readonly now: number }): void {
   }
 }
 
+/** Sets `libraryOutput` for the rest of the running callback. */
+export function allowLibraryOutput(isAllowed: boolean): void {
+  guard.libraryOutput = isAllowed;
+}
+
+/** Whether the thread must run its event loop, so that the work which services have started gets done. */
+export function needsEventLoop(): boolean {
+  return guard.needsEventLoop === true;
+}
+
 /** Like `useTimeZone`, for code outside guarded callbacks. Has an effect only while the guard is installed. */
 export function inTimeZone<Result>(zone: TimeZone | undefined, action: () => Result): Result {
   const outer = guard.timeZone;
@@ -136,8 +166,18 @@ export function inTimeZone<Result>(zone: TimeZone | undefined, action: () => Res
 
 /**
  * Calls `action` without the guard, and returns its result. Use it for code that never affects the state of a service,
- * such as logs and metrics: `unguarded(() => latencies.record(performance.now() - begin))`.
+ * such as logs and metrics: `unguarded(() => latencies.record(performance.now() - begin))`. Asynchronous work
+ * that it starts runs between two callbacks.
  */
+export function unguardedWork<Given extends unknown[], Result>(
+  action: (...given: Given) => Result,
+  ...given: Given
+): Result {
+  guard.needsEventLoop = true;
+  return unguarded(action, ...given);
+}
+
+/** Like `unguardedWork`, for the synchronous code of this package. */
 export function unguarded<Given extends unknown[], Result>(
   action: (...given: Given) => Result,
   ...given: Given
@@ -157,13 +197,22 @@ export function unguarded<Given extends unknown[], Result>(
  * @param above the function that was called instead of the refused one
  * @throws AeronError NOT_DETERMINISTIC unless Node.js itself made the call, such as for `console.log`
  */
-export function refuse(call: string, instead: Advice, above: unknown, isRefusedToNode = false): void {
+export function refuse(
+  call: string,
+  instead: Advice,
+  above: unknown,
+  isRefusedToNode = false,
+  given?: unknown[],
+): void {
   const callers = unguarded(callersOf, above); // Formatting a stack trace may read source maps, so it runs without the guard.
-  if ((isRefusedToNode || !isOfNode(callers[0])) && !isAllowedToLibrary(call, callers)) {
+  if (OUTPUT_CALLS.test(call) && (isOfNode(callers[0]) || (isOfLibrary(callers[0]) && allowsOutput()))) {
+    guard.needsEventLoop ||= isOfLibrary(callers.find((each) => !isOfNode(each)));
+  } else if ((isRefusedToNode || !isOfNode(callers[0])) && !isAllowedToLibrary(call, callers)) {
     const error = notDeterministic(`${call} was called`, instead, callers, above);
     const { onRefusal } = guard.running!;
     if (onRefusal === undefined) {
       guard.refusal = error;
+      emptyPool(given?.[0], callers);
       throw error;
     }
     onRefusal(error);
@@ -187,6 +236,19 @@ export function notePromise(promise: Promise<unknown>): void {
   }
 }
 
+function allowsOutput(): boolean {
+  const { libraryOutput } = guard;
+  return typeof libraryOutput === 'function' ? unguarded(libraryOutput) : libraryOutput === true;
+}
+
+/** nanoid fills a pool at its first call. If the pool kept its length, later calls would pass, and return empty ids. */
+function emptyPool(pool: unknown, callers: readonly string[]): void {
+  const caller = callers.find((each) => !isOfNode(each)) ?? '';
+  if (pool instanceof Uint8Array && /node_modules[\\/]nanoid[\\/]/.test(caller) && allowsOutput()) {
+    Object.defineProperty(pool, 'length', { value: 0 });
+  }
+}
+
 function isAllowedToLibrary(call: string, callers: readonly string[]): boolean {
   const caller = callers.find((each) => !isOfNode(each)) ?? '';
   return guard.running?.allowedToLibraries?.test(call) === true && isOfLibrary(caller);
@@ -197,7 +259,9 @@ function notDeterministic(what: string, instead: Advice, callers: readonly strin
   const user = own.find((caller) => !isOfLibrary(caller));
   const places = [...new Set([own[0], user])].filter((place) => place !== undefined);
   const { name, isOfKit } = guard.running!;
-  const advice = typeof instead === 'string' ? instead : instead[isOfKit ? 'kit' : 'clustered'];
+  const advice = [instead, ...(isOfLibrary(own[0]) ? [FOR_LIBRARIES] : [])]
+    .map((each) => (typeof each === 'string' ? each : each[isOfKit ? 'kit' : 'clustered']))
+    .join(' ');
   const error = new AeronError(
     'NOT_DETERMINISTIC',
     `${what} in ${name}${places.map((place, i) => `${i === 0 ? ', by' : ', for'} ${place}`).join('')}: ` +

@@ -177,7 +177,7 @@ function guardedFunction(original: AnyFunction, name: string, refused: RefusedCa
     const chosen = choose?.(given, isConstruction);
     const substitute = chosen && isAvailable(chosen) ? chosen : undefined;
     if (guard.running !== undefined && !(substitute && isGranted(substitute, above))) {
-      refuse(`${isConstruction ? 'new ' : ''}${name}()`, instead, above, isRefusedToNode);
+      refuse(`${isConstruction ? 'new ' : ''}${name}()`, instead, above, isRefusedToNode, given);
     }
     return substitute;
   };

@@ -18,12 +18,15 @@
  */
 export { ignoringRejections } from './dropped-promises.ts';
 export {
+  allowLibraryOutput,
   guarded,
   guardedLoad,
   guardedPart,
   inTimeZone,
   lastRefusal,
+  needsEventLoop,
   unguarded,
+  unguardedWork,
   useClock,
   useTimeZone,
   watchedConstruction,

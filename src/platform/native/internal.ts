@@ -3,7 +3,7 @@
 import type { Platform } from '../mod.ts';
 import { NativePlatform } from './native-platform.ts';
 
-export { installInterruptSignal } from './interrupt-signal.ts';
+export { installInterruptSignal, newInterrupter } from './interrupt-signal.ts';
 export { placeDoorbell, placeLocalDoorbell } from './native-doorbell.ts';
 export { MAX_TIMER_MS } from './native-scheduler.ts';
 export { createPrivateFile, makePrivateDirectory, writePrivateFile } from './private-files.ts';

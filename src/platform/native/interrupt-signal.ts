@@ -73,3 +73,9 @@ function loadBinding(): Contextify {
 function newAction(handler: bigint): Action {
   return new BigUint64Array(32).fill(handler, 0, 1);
 }
+
+/** Returns a function that sends the signal. `process.kill` would also prepare for an exit, which ends the inspector. */
+export function newInterrupter(): () => void {
+  const kill = loadFromProcess(['int kill(int, int)'])!['kill'] as (pid: number, signal: number) => number;
+  return () => void kill(process.pid, constants.signals.SIGURG);
+}

@@ -8,6 +8,7 @@ import { SimulatedMediaDriver } from '../simulated-media-driver.ts';
 import type { SimulatedMember } from '../simulated-member.ts';
 import { Story } from '../story.ts';
 import { InvariantError } from '../suite.ts';
+import { TestLog } from '../test-log/mod.ts';
 import { AppliedLog } from './applied-log.ts';
 import { CheckedService, type Checks } from './checked-service.ts';
 import { MemberCode } from './member-code.ts';
@@ -32,6 +33,7 @@ const MAX_SETTLE_ROUNDS = 20;
 /** A simulated cluster whose services are checked, with the operations that `testCluster` and `simulate` share. */
 export class CheckedCluster<Service extends ClusteredService = ClusteredService> implements ClusterUnderTest {
   readonly log = new AppliedLog();
+  readonly serviceLog: TestLog;
   readonly runner: WorldRunner;
   readonly story: Story;
   readonly code: MemberCode<Service>;
@@ -51,7 +53,9 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
     seed: number,
     loss: number,
     appVersion?: number,
+    serviceLog: TestLog = new TestLog(true),
   ) {
+    this.serviceLog = serviceLog;
     const { members = 3, checkSnapshots = true, determinismGuard = true, invariant = () => true } = options;
     checkInteger('members', members, 1, MAX_MEMBERS);
     this.code = new MemberCode(members, source, appVersion);
@@ -196,6 +200,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   private launch(memberCount: number, checks: Checks<Service>): SimulatedCluster {
     return SimulatedCluster.launch(this.world, {
       memberCount,
+      serviceLog: this.serviceLog,
       newService: (id) => {
         const service = new CheckedService(id, this.code.of(id), checks);
         this.services[id] = service;

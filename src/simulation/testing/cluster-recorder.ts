@@ -5,6 +5,7 @@ import {
   type Cluster,
   ClusterRole,
   MOCKED_OFFER,
+  newServiceLog,
   SESSION_HEADER_LENGTH,
 } from '../../cluster/service/mod.ts';
 import { DataHeaderFlyweight } from '../../protocol/internal.ts';
@@ -18,6 +19,7 @@ interface Part {
   readonly length?: number | undefined;
 }
 
+const SILENT_LOG = newServiceLog({ admits: () => false, write() {} });
 const MAX_WAIT_SECONDS = 10;
 /** The limit for a loop in which no virtual time passes. */
 const MAX_RETRIES = 1_000_000;
@@ -52,6 +54,8 @@ export class ClusterRecorder {
     };
     this.cluster = Object.create(real, {
       ...Object.getOwnPropertyDescriptors(overrides),
+      // The copies of a check would repeat each line.
+      log: { get: () => (this.#idleOffline !== undefined ? SILENT_LOG : real.log) },
       clientSessions: { get: () => real.clientSessions.map((session) => this.session(session)) },
       memberId: { get: () => this.#local(this.#revealRole(real.memberId + Number(isOtherFollower))) },
       role: { get: () => this.#revealRole(isOtherFollower ? ClusterRole.FOLLOWER : real.role) },

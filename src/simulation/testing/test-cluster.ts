@@ -1,5 +1,7 @@
 import { AeronError } from '../../agrona/internal.ts';
-import type { ClusteredService } from '../../cluster/service/mod.ts';
+import { type ClusteredService, misspelledCallbacks } from '../../cluster/service/mod.ts';
+import type { LogLine } from '../../platform/mod.ts';
+import { TestLog } from '../test-log/mod.ts';
 import { CheckedCluster } from './checked-cluster.ts';
 import type { CodeChange } from './member-code.ts';
 import { hit } from './schedule.ts';
@@ -40,6 +42,8 @@ export interface TestCluster<Service = ClusteredService> extends TestClient {
 
 /** What `testCluster` returns: a `TestCluster` whose members can restart on other code. */
 export interface UpgradableTestCluster<Service = ClusteredService> extends TestCluster<Service> {
+  /** The lines of `cluster.log` at all levels, oldest first. Those from 'info' on, or from AERON_LOG_LEVEL, are also printed. */
+  readonly logs: readonly LogLine[];
   /**
    * Restarts all members on other code, which they keep in later restarts. It must load their snapshots, and replay the log after
    * them to the same results. Returns this cluster, with the type of the new service.
@@ -79,8 +83,11 @@ export async function testCluster<Service extends ClusteredService>(
 ): Promise<UpgradableTestCluster<Service>> {
   checkOptions(options, { seed: [], appVersion: [], ...CHECK_OPTIONS });
   checkInteger('seed', options.seed ?? 1, 0);
-  const checked = new CheckedCluster(service, options, options.seed ?? 1, 0, options.appVersion);
+  const checked = new CheckedCluster(service, options, options.seed ?? 1, 0, options.appVersion, new TestLog());
   try {
+    for (const message of misspelledCallbacks(checked.services[0]?.service)) {
+      checked.serviceLog.write({ level: 'warn', message, fields: {} });
+    }
     await checked.settle();
   } catch (error) {
     checked.close();
@@ -114,6 +121,10 @@ class ScriptedCluster<Service extends ClusteredService>
       );
     }
     return leader.id;
+  }
+
+  get logs(): readonly LogLine[] {
+    return this.#checked.serviceLog.lines;
   }
 
   get time(): bigint {

@@ -1,5 +1,6 @@
 import type { IdleStrategy } from '../../../agrona/internal.ts';
 import type { Aeron, BufferClaim, DirectBufferVector, MessageBytes } from '../../../client/internal.ts';
+import type { ServiceLog } from '../../../platform/mod.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
 import type { ClusterRole } from '../../protocol/mod.ts';
 import type { ClientSession } from './client-session.ts';
@@ -38,6 +39,11 @@ export interface Cluster {
    * state.
    */
   readonly aeron: Aeron;
+  /**
+   * Writes to the member's log: `cluster.log?.info('sold', { seat })`. Only the leader writes the lines of replicated callbacks, so
+   * they do not repeat. A container always provides it; the type is optional for handwritten fakes.
+   */
+  readonly log?: ServiceLog;
   /** The options of the container, including defaults. */
   readonly context: ServiceContext;
   /** The idle strategy for every loop in which the service waits. It runs the container's own work meanwhile. */

@@ -88,7 +88,7 @@ export class ServiceLogHandler {
     cluster.logPosition = logPosition;
     cluster.setTimeFrom(buffer, offset - TIMESTAMP_LENGTH, timestamp);
     const session = cluster.sessions.get(clusterSessionId);
-    cluster.handlerTimes?.call('onSessionMessage', length);
+    cluster.begin('onSessionMessage', length);
     let result: unknown;
     try {
       result = this.service.onSessionMessage(session, timestamp, buffer, offset, length, header);
@@ -122,7 +122,7 @@ export class ServiceLogHandler {
     const { cluster } = this;
     cluster.logPosition = logPosition;
     cluster.time = timestamp;
-    cluster.handlerTimes?.call('onTimerEvent');
+    cluster.begin('onTimerEvent');
     cluster.promisedCallbacks.check('onTimerEvent', this.service.onTimerEvent?.(correlationId, timestamp));
   }
 
@@ -137,7 +137,7 @@ export class ServiceLogHandler {
     cluster.logPosition = logPosition;
     cluster.time = event.timestamp();
     cluster.sessions.add(session);
-    cluster.handlerTimes?.call('onSessionOpen');
+    cluster.begin('onSessionOpen');
     cluster.promisedCallbacks.check('onSessionOpen', this.service.onSessionOpen?.(session, cluster.time));
     return CONTINUE;
   }
@@ -173,7 +173,7 @@ export class ServiceLogHandler {
       return;
     }
     session.disconnect(cluster.aeron);
-    cluster.handlerTimes?.call('onSessionClose');
+    cluster.begin('onSessionClose');
     const result: unknown = this.service.onSessionClose?.(session, cluster.time, event.closeReason());
     cluster.promisedCallbacks.check('onSessionClose', result);
   }
@@ -216,7 +216,7 @@ export class ServiceLogHandler {
     cluster.logPosition = event.logPosition();
     cluster.time = event.timestamp();
     cluster.timeUnit = timeUnitOf(event.timeUnit());
-    cluster.handlerTimes?.call('onNewLeadershipTermEvent');
+    cluster.begin('onNewLeadershipTermEvent');
     const result: unknown = this.service.onNewLeadershipTermEvent?.({
       leadershipTermId: event.leadershipTermId(),
       logPosition: cluster.logPosition,

@@ -8,12 +8,14 @@ import {
   type MessageBytes,
   staged,
 } from '../../../client/internal.ts';
+import type { ServiceLog } from '../../../platform/mod.ts';
 import type { ClusterTimeUnit } from '../../codecs/mod.ts';
 import { ClusterRole, SessionHeader } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { ServiceContext } from '../api/service-options.ts';
 import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-proxy.ts';
+import { newServiceLog, ServiceLines } from '../logging/service-lines.ts';
 import type { HandlerTimes } from '../times/handler-times.ts';
 import type { CopiedState } from './copied-state.ts';
 import type { EntryResults } from './entry-results.ts';
@@ -39,6 +41,8 @@ export class ServiceCluster implements Cluster {
   readonly aeron: Aeron;
   readonly idleStrategy: IdleStrategy;
   readonly errorHandler: ErrorHandler;
+  readonly log: ServiceLog;
+  readonly lines: ServiceLines;
   readonly sessions = new OpenSessions();
   readonly sessionHeader = new SessionHeader();
   readonly promisedCallbacks: PromisedCallbacks;
@@ -61,6 +65,8 @@ export class ServiceCluster implements Cluster {
   isSilenced: boolean = false;
   /** Whether the member has been told to stop. */
   isClosing = false;
+  /** The latest callback for an entry of the log. */
+  entryCallback: string = '';
   private readonly consensusModuleProxy: ConsensusModuleProxy;
   private currentTime = 0n;
   private activeCallback: LifecycleCallback | undefined;
@@ -80,6 +86,22 @@ export class ServiceCluster implements Cluster {
     this.consensusModuleProxy = consensusModuleProxy;
     this.handlerTimes = handlerTimes;
     this.promisedCallbacks = new PromisedCallbacks(errorHandler);
+    const { serviceLog, clock } = aeron.context.platform;
+    this.lines = new ServiceLines(serviceLog, clock);
+    this.log = newServiceLog({
+      admits: (rank) =>
+        (this.role === ClusterRole.LEADER || this.activeCallback !== undefined) && this.lines.admits(rank),
+      write: (read) => {
+        const call = this.activeCallback === undefined ? String(this.logPosition) : undefined;
+        this.lines.write({ ...read(), call, handler: this.activeCallback ?? this.entryCallback });
+      },
+    });
+  }
+
+  /** Called before a callback for an entry of the log. */
+  begin(callback: string, messageLength?: number): void {
+    this.entryCallback = callback;
+    this.handlerTimes?.call(callback, messageLength);
   }
 
   get time(): bigint {
@@ -130,6 +152,8 @@ export class ServiceCluster implements Cluster {
 
   scheduleTimer(correlationId: bigint, deadline: bigint): boolean {
     this.checkForValidInvocation();
+    checkBigint('scheduleTimer', 'correlationId', correlationId);
+    checkBigint('scheduleTimer', 'deadline', deadline);
     const { consensusModuleProxy, context, logPosition } = this;
     const isSent = consensusModuleProxy.scheduleTimer(correlationId, deadline, logPosition, context.serviceId);
     if (isSent) {
@@ -140,6 +164,7 @@ export class ServiceCluster implements Cluster {
 
   cancelTimer(correlationId: bigint): boolean {
     this.checkForValidInvocation();
+    checkBigint('cancelTimer', 'correlationId', correlationId);
     const isSent = this.consensusModuleProxy.cancelTimer(correlationId);
     if (isSent) {
       this.results?.onTimer(correlationId, -1n);
@@ -218,5 +243,13 @@ export class ServiceCluster implements Cluster {
   private stampHeader(): AtomicBuffer {
     this.checkForValidInvocation();
     return this.sessionHeader.stamp(this.context.serviceId, 0);
+  }
+}
+
+function checkBigint(method: string, name: string, value: unknown): void {
+  if (typeof value !== 'bigint') {
+    throw new TypeError(
+      `${name} of ${method} is the ${typeof value} ${String(value)}, and must be a bigint; pass BigInt(value)`,
+    );
   }
 }

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { unguarded } from '../../../platform/guard/mod.ts';
+import { unguarded, unguardedWork } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import {
   CallError,
@@ -17,7 +17,7 @@ import { table } from '../../table/mod.ts';
 
 /** What a release can import from aeron-ts. Stored releases depend on these names, so none may ever be removed. */
 export const PACKAGE_MODULES: ReadonlyMap<string, object> = new Map<string, object>([
-  ['aeron-ts', Object.freeze({ AeronError, unguarded })],
+  ['aeron-ts', Object.freeze({ AeronError, unguarded: unguardedWork })],
   [
     'aeron-ts/kit',
     Object.freeze({
@@ -76,7 +76,7 @@ function stubOf(path: string): unknown {
   function stub(): never {
     throw new AeronError(
       'NOT_DETERMINISTIC',
-      `a library has called ${path}(), which a release cannot use; move that work to an effect or a client`,
+      `a library has called ${path}(), which a release cannot use; move that work to an effect or a client. To log, use ctx.log`,
     );
   }
   const get = (target: object, key: string | symbol): unknown =>

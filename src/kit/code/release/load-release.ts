@@ -2,9 +2,10 @@ import { compileFunction } from 'node:vm';
 import { messageOf } from '../../../agrona/internal.ts';
 import { assignScope, enterScope, type ReleaseScope, unguarded, whileLoading } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import { runWithin } from '../../../threads/mod.ts';
+import { debugging, isFollowingDebugger, runWithin } from '../../../threads/mod.ts';
 import { type AnyService, firstNewest, versionsOf } from '../../definition/mod.ts';
 import { BuiltinPatches } from './builtin-patches.ts';
+import { debuggerMapOf } from './debugger-map.ts';
 import { requireFromHost, requireOrStub } from './host-modules.ts';
 import { portableParseInt } from './portable-parse-int.ts';
 import { type Bundle, bundleOf, type Release } from './release-file.ts';
@@ -12,6 +13,7 @@ import { compileIn, newGlobals } from './release-globals.ts';
 import { SourceLines } from './source-lines.ts';
 
 const LOAD_TIMEOUT_MS = 5000;
+const OPENING = 'function (module, exports, require) {\n';
 
 type Body = (module: object, exports: object, require: (specifier: string) => unknown) => void;
 
@@ -49,7 +51,12 @@ export function runBundle(
   { timeoutMs = LOAD_TIMEOUT_MS, asDefinition = false }: LoadOptions = {},
 ): AnyService[] {
   enterScope(undefined);
-  const lines = map ? unguarded(() => new SourceLines(map)) : undefined;
+  // Debuggers disagree about a script with a line offset, so for them the opening line counts.
+  const prefix = map && format !== 1 && isFollowingDebugger() ? OPENING : '';
+  const comment = map && isFollowingDebugger() ? debuggerMapOf(code, map, debugging()?.root, prefix) : '';
+  const lines = map
+    ? unguarded(() => new SourceLines({ ...map, mappings: (prefix && ';') + map.mappings }))
+    : undefined;
   const filename = lines?.filename ?? 'release';
   const module = { exports: {} };
   const patches = new BuiltinPatches();
@@ -64,12 +71,12 @@ export function runBundle(
       if (hasPortableParseInt && !asDefinition) {
         globals['parseInt'] = Number.parseInt = portableParseInt;
       }
-      const body = compileIn(globals, `function (module, exports, require) {\n${code}\n}`, filename);
+      const body = compileIn(globals, `${OPENING}${code}${comment}\n}`, filename, prefix ? 0 : -1);
       run(body as Body, requireOrStub);
     }, globals);
   };
   if (format === 1) {
-    run(compileFunction(code, ['module', 'exports', 'require'], { filename }) as Body, requireFromHost);
+    run(compileFunction(code + comment, ['module', 'exports', 'require'], { filename }) as Body, requireFromHost);
   } else {
     whileLoading(!asDefinition, runIsolated);
   }

@@ -59,10 +59,10 @@ export function newGlobals(isPortable: boolean): Globals {
   return Object.assign(globals, own, helpers, strongReferences());
 }
 
-/** Returns the function of this text, with these globals. Its second line counts as the first. */
-export function compileIn(globals: Globals, text: string, filename: string): unknown {
+/** Returns the function of this text, with these globals. By default, its second line counts as the first. */
+export function compileIn(globals: Globals, text: string, filename: string, lineOffset: number = -1): unknown {
   const names = [...BUILTINS, 'globalThis'];
-  const outer = compileFunction(`return (${text});`, names, { filename, lineOffset: -1, contextExtensions: [globals] });
+  const outer = compileFunction(`return (${text});`, names, { filename, lineOffset, contextExtensions: [globals] });
   return outer(...names.map((name) => globals[name]));
 }
 

@@ -118,13 +118,14 @@ export class Egress implements Answers<ClientSession> {
     this.#send(opened.limit, to);
   }
 
-  sendResults(clientId: number, firstSequence: number, outcomes: OutcomeList, to: ClientSession): void {
+  sendResults(clientId: number, firstSequence: number, stored: OutcomeList, to: ClientSession): void {
     // The rest of the member runs between two messages anyway.
     this.#callCount = 0;
     if (!this.#isLeader || this.isSilenced?.()) {
       // Only the leader sends results, so the other members need not encode them.
       return;
     }
+    const outcomes = stored.withRemarks();
     for (let start = 0; start < outcomes.length; ) {
       let end = start + 1;
       while (end < outcomes.length && outcomes.lengthOf(start, end + 1) <= MAX_BATCH_LENGTH) {

@@ -14,6 +14,7 @@ export interface EffectHost {
   readonly outbox: Outbox;
   readonly format: LogFormat;
   readonly nowMs: number;
+  onClaim?(key: string, id: string): void;
   /** Runs the outcome handler, if there is one, and returns how that has ended. `outcome` creates a new copy each time. */
   runHandler(effect: PendingEffect, outcome: () => EffectOutcome): Uint8Array | undefined;
 }

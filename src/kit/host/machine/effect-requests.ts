@@ -84,6 +84,7 @@ function claim(host: EffectHost, names: readonly string[]): Claims {
         break;
       }
       claimed.push(effect);
+      host.onClaim?.(effect.key, outbox.find(effect.key)!.id);
       length += effect.input.length + CLAIMED_OVERHEAD;
     }
   }

@@ -1,4 +1,4 @@
-import { AeronError } from '../../../platform/mod.ts';
+import { AeronError, type ServiceLog } from '../../../platform/mod.ts';
 import {
   type AnyService,
   type Caller,
@@ -41,6 +41,8 @@ export interface Effects {
   readonly followed: FollowedTables | undefined;
   readonly outbox: Outbox;
   readonly format: LogFormat;
+  readonly callLog: { readonly log: ServiceLog };
+  readonly remarks: { onEffect(id: string): void };
   /** The id of the last created timer. */
   lastTimerId: number;
   readonly observers?: ReadonlyArray<{ onOutput?: OutputListener }>;
@@ -97,6 +99,10 @@ export class HandlerContext implements Context {
     this.#run = run;
     this.#isQuery = isQuery;
     this.#timeline = timeline;
+  }
+
+  get log(): ServiceLog {
+    return this.#effects.callLog.log;
   }
 
   random(): number {
@@ -208,6 +214,7 @@ export class HandlerContext implements Context {
     const id = [createdMs, position, this.#run, index].map((part) => part.toString(36)).join('-');
     this.#later(() => {
       outbox.add({ id, name, input, position, createdMs });
+      this.#effects.remarks.onEffect(id);
       this.#onOutput('effect', name, input);
     });
     this.#requested = (this.#requested ?? new Map()).set(name, requested + 1);

@@ -6,7 +6,9 @@ import { refuseDeclarations } from '../../table/mod.ts';
 import { userKey } from './access.ts';
 import type { Answers, Question, Sender } from './answers.ts';
 import { KEY_REUSED, memoryFull, tooManyKeys } from './call-failures.ts';
+import type { CallLog } from './call-log.ts';
 import type { CallObserver } from './call-observer.ts';
+import type { CallRemarks } from './call-remarks.ts';
 import type { Clients } from './clients.ts';
 import { type Effects, HandlerContext, type LogEntry } from './handler-context.ts';
 import { addOutcomeOf, outcomeOfError, type Run } from './handlers.ts';
@@ -37,6 +39,8 @@ export interface Machine extends Effects {
   readonly clients: Clients;
   readonly keys: IdempotencyKeys;
   readonly releases: Releases;
+  readonly callLog: CallLog;
+  readonly remarks: CallRemarks;
   readonly isGrowthLimited: boolean;
   readonly skipped: ReadonlySet<string>;
   readonly observers: readonly CallObserver[];
@@ -152,7 +156,7 @@ export class HandlerRunner {
     const context = new HandlerContext(machine, entry, this.runs++, caller);
     const { length } = outcomes;
     const inherited = countInheritedKeys();
-    this.#begin(handler, input, entry, this.runs - 1);
+    this.#begin(handler, input, entry, this.runs - 1, false);
     try {
       const isListed = machine.skipped.size > 0 && machine.skipped.has(placeOf(entry.position, this.runs - 1));
       if (isListed || machine.releases.isSuspended(handler.title)) {
@@ -197,6 +201,9 @@ export class HandlerRunner {
       // The hash does not include the messages of failures, because they may contain file names, which differ between members.
       machine.state.hash = hashOf(Rejection.is(error) ? outcome : 'failure', machine.state.hash);
       outcomes.add(outcome);
+      if (isFailure(outcome)) {
+        machine.remarks.onFailure(machine.callLog.callId);
+      }
       this.#end(cause);
     }
   }
@@ -243,7 +250,7 @@ export class HandlerRunner {
     const context = new HandlerContext(machine, entry, this.runs, caller, true, question.timeline);
     const { length } = outcomes;
     const inherited = countInheritedKeys();
-    this.#begin(run, input, entry, this.runs);
+    this.#begin(run, input, entry, this.runs, true);
     const answer = () => {
       // An interrupted attempt may precede this one.
       machine.state.rollback();
@@ -294,18 +301,25 @@ export class HandlerRunner {
     );
   }
 
-  #begin({ title }: Run, input: unknown, { position }: LogEntry, run: number): void {
-    const { service, state } = this.#machine;
+  #begin({ title }: Run, input: unknown, entry: LogEntry, run: number, isQuery: boolean): void {
+    const { service, state, callLog, remarks } = this.#machine;
     this.#title = title;
+    callLog.begin(title, entry, isQuery);
+    if (remarks.trace !== undefined) {
+      remarks.beginHandler(callLog.callId, entry);
+    }
     refuseDeclarations(service.state, state.rules);
     for (const observer of this.#machine.observers) {
-      observer.onBegin?.(title, input, position, run);
+      observer.onBegin?.(title, input, entry.position, run);
     }
   }
 
   #end(error: unknown, isInterrupted = false): void {
     this.#title = undefined;
     refuseDeclarations(undefined);
+    if (this.#machine.remarks.trace !== undefined) {
+      this.#machine.remarks.endHandler();
+    }
     for (const observer of this.#machine.observers) {
       observer.onEnd?.(error, isInterrupted);
     }
@@ -339,10 +353,15 @@ export class HandlerRunner {
   }
 
   #outcomeOf({ title }: Run, error: unknown): Uint8Array {
-    const { service, outbox, format } = this.#machine;
+    const { service, outbox, format, callLog } = this.#machine;
     // An outcome that waits for room is back pressure, not a bug.
     const waits =
       format >= KEPT_OUTCOME_FORMAT && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
-    return outcomeOfError(`${title} of service '${service.name}'`, error, waits ? () => {} : this.#report);
+    return outcomeOfError(
+      `${title} of service '${service.name}'`,
+      error,
+      waits ? () => {} : this.#report,
+      callLog.callId,
+    );
   }
 }

@@ -123,7 +123,12 @@ export function addOutcomeOf(result: unknown, maxLength: number, outcomes: Outco
 }
 
 /** Creates the outcome for an error of a handler. Errors other than rejections are also passed to `report`. */
-export function outcomeOfError(what: string, error: unknown, report: (error: AeronError) => void): Uint8Array {
+export function outcomeOfError(
+  what: string,
+  error: unknown,
+  report: (error: AeronError) => void,
+  callId?: string,
+): Uint8Array {
   if (error instanceof AccessDenied) {
     return failureOf(error.code, `${what} was denied: ${error.message}`);
   }
@@ -140,9 +145,14 @@ export function outcomeOfError(what: string, error: unknown, report: (error: Aer
     cause instanceof TypeError && FROZEN.test(message)
       ? '. If this is a table or its row, use insert(row) or update(key, changes)'
       : '';
-  const failure = new AeronError('HANDLER_FAILED', `${what} has failed, and changed nothing: ${message}${advice}`, {
-    cause,
-  });
+  const call = callId === undefined ? '' : ` (call ${callId})`;
+  const failure = new AeronError(
+    'HANDLER_FAILED',
+    `${what} has failed, and changed nothing: ${message}${advice}${call}`,
+    {
+      cause,
+    },
+  );
   failure.stack = ''; // The stack of the cause shows where it happened.
   report(failure);
   return AeronError.is(cause)

@@ -1,4 +1,4 @@
-import { encodeJoined, hashOfBytes } from '../../encoding/mod.ts';
+import { type CallRemark, encode, encodeJoined, hashOfBytes, OutcomeCode } from '../../encoding/mod.ts';
 
 /** The usual maximum length of an outcome, used for the initial capacity of a list. */
 const USUAL_LENGTH = 32;
@@ -12,6 +12,8 @@ export class OutcomeList implements Iterable<Uint8Array> {
   #bytes: Uint8Array;
   /** The end of each outcome in the buffer. */
   readonly #ends: number[] = [];
+  /** By index. They are not part of the outcomes, which are replicated. */
+  #remarks: Map<number, CallRemark> | undefined;
 
   /** @param count the expected number of outcomes */
   constructor(count = 1) {
@@ -52,6 +54,26 @@ export class OutcomeList implements Iterable<Uint8Array> {
     this.#bytes[this.#startOf(last)]!++; // The first byte of a short array contains its length.
     this.add(element);
     this.#ends[last] = this.#ends.pop()!;
+  }
+
+  remarkOnLast(remark: CallRemark): void {
+    this.#remarks = (this.#remarks ?? new Map()).set(this.length - 1, remark);
+  }
+
+  /** Returns the outcomes as a client gets them. */
+  withRemarks(): OutcomeList {
+    if (this.#remarks === undefined) {
+      return this;
+    }
+    const sent = new OutcomeList(this.length);
+    for (let i = 0; i < this.length; i++) {
+      const [start, remark] = [this.#startOf(i), this.#remarks.get(i)];
+      sent.add(this.#bytes, start, this.#ends[i]);
+      if (remark !== undefined && this.#bytes[start + 1] !== OutcomeCode.UNKNOWN) {
+        sent.extendLast(encode(remark));
+      }
+    }
+    return sent;
   }
 
   /** Removes an outcome and all later ones, and releases their memory. */

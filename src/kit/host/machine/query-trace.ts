@@ -88,7 +88,7 @@ export class QueryTrace {
       get: (target, name) => {
         if (name === 'now') {
           this.readsTime = true;
-        } else {
+        } else if (name !== 'log') {
           this.sharedInput = undefined;
         }
         const value = Reflect.get(target, name);

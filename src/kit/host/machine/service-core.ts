@@ -1,4 +1,4 @@
-import { type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
+import { allowLibraryOutput, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Caller, hasAccessRules } from '../../definition/mod.ts';
 import {
@@ -7,6 +7,7 @@ import {
   EFFECTS,
   encode,
   hashOf,
+  hasRule,
   isKeyedName,
   isUserName,
   type LogFormat,
@@ -20,7 +21,9 @@ import { TrackedState } from '../../state/mod.ts';
 import { refusalOf } from './access.ts';
 import type { Answers, Question, Sender } from './answers.ts';
 import { CLIENT_IN_USE, notAQuery, unknownCall } from './call-failures.ts';
+import { CallLog } from './call-log.ts';
 import type { CallObserver } from './call-observer.ts';
+import { CallRemarks } from './call-remarks.ts';
 import { type Client, Clients, clientIdAt } from './clients.ts';
 import type { EffectHost } from './effect-outcomes.ts';
 import { applyEffectRequest } from './effect-requests.ts';
@@ -79,6 +82,9 @@ export class ServiceCore implements Machine {
   /** The zone of date-times that name none. Before format 6 it is undefined, and each machine uses its own. */
   timeZone: TimeZone | undefined;
   observers: readonly CallObserver[] = [];
+  readonly callLog: CallLog = new CallLog(this);
+  /** A member passes its own to each core, so that they outlast a deploy. */
+  remarks: CallRemarks = new CallRemarks();
   readonly #report: (error: AeronError) => void;
   readonly #runner: HandlerRunner;
   readonly #commands: ReadonlyMap<unknown, Run>;
@@ -143,6 +149,12 @@ export class ServiceCore implements Machine {
     return 250 * (this.keys.size - this.keys.packed.size + this.timers.size);
   }
 
+  /** Gives the determinism guard the rules of the log, for the rest of the running callback. */
+  instructGuard(): void {
+    useTimeZone(this.timeZone);
+    allowLibraryOutput(hasRule(this.format, 'libraryOutput'));
+  }
+
   /** Registers a client, and returns its id. */
   openClient(sender: Sender, { position, nowMs }: LogEntry): number {
     let id = this.format >= 5 ? clientIdAt(position, nowMs) : position;
@@ -167,7 +179,7 @@ export class ServiceCore implements Machine {
    * @param batch its decoded calls: normally `[name, input]` each, or an AeronError if a call is malformed
    */
   call<S extends Sender>(batch: CallBatch, sender: S, entry: LogEntry, answers: Answers<S>): void {
-    useTimeZone(this.timeZone);
+    this.instructGuard();
     const { clientId, firstSequence, calls, isRead } = batch;
     const client = isRead
       ? this.clients.peek(clientId, sender.encodedPrincipal)
@@ -192,6 +204,7 @@ export class ServiceCore implements Machine {
     if (!isStarted) {
       isRead || this.keys.expire(entry.nowMs);
       this.#runner.runs = 0;
+      this.callLog.callCount = 0;
     }
     const caller = { clientId, principal: sender.encodedPrincipal };
     let outcomes = new OutcomeList(calls.length);
@@ -205,14 +218,21 @@ export class ServiceCore implements Machine {
         outcomes.add(CLIENT_IN_USE);
       } else if (sequence > client.applied + 1 || (sequence === client.applied + 1 && this.#isFull(client))) {
         break;
-      } else if (this.#answer(client, sequence, call, caller, entry, outcomes, answers, sender, batch)) {
-        answers.pause?.();
       } else {
-        // Send earlier results without waiting for the query.
-        if (outcomes.length > 0) {
-          answers.sendResults(clientId, sequence - outcomes.length, outcomes, sender);
+        const isRepeated = sequence <= client.applied;
+        this.remarks.beginCall(call);
+        const isAnswered = this.#answer(client, sequence, call, caller, entry, outcomes, answers, sender, batch);
+        const remark = this.remarks.endCall(clientId, sequence, isRepeated);
+        if (isAnswered) {
+          remark && outcomes.remarkOnLast(remark);
+          answers.pause?.();
+        } else {
+          // Send earlier results without waiting for the query.
+          if (outcomes.length > 0) {
+            answers.sendResults(clientId, sequence - outcomes.length, outcomes, sender);
+          }
+          outcomes = new OutcomeList();
         }
-        outcomes = new OutcomeList();
       }
       sequence++;
     }
@@ -226,7 +246,7 @@ export class ServiceCore implements Machine {
 
   /** Runs a query after the calls that precede it in its message. Returns its outcome, packed with its trace if it is watched. */
   ask(question: Question, entry: LogEntry): Uint8Array {
-    useTimeZone(this.timeZone);
+    this.instructGuard();
     this.#applyCallsBefore(question, entry);
     const query = this.#queries.get(question.name);
     const run = () =>
@@ -250,6 +270,7 @@ export class ServiceCore implements Machine {
   /** Runs the timers that are due. Some may be deferred to the next log entry: see `timers.nextDeadlineMs`. */
   expireTimers(entry: LogEntry): void {
     this.#runner.runs = 0;
+    this.callLog.callCount = 0;
     while (this.#runner.runs < MAX_TIMER_RUNS && this.pausedAt === 0) {
       if (this.#runner.parkDueTimer(entry.nowMs)) {
         continue;
@@ -273,6 +294,7 @@ export class ServiceCore implements Machine {
       const outcomes = new OutcomeList();
       this.#runner.change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
       this.#runner.keepIfSkipped(timer, handler);
+      this.callLog.callCount++;
       for (const observer of this.observers) {
         observer.onTimer?.(timer, outcomes);
       }
@@ -376,6 +398,7 @@ export class ServiceCore implements Machine {
       this.#runner.change(command, input, caller, entry, outcomes);
     }
     this.clients.keep(client, sequence, outcomes);
+    this.callLog.callCount++;
     for (const observer of this.observers) {
       observer.onCommand?.(name, caller, sequence, outcomes);
     }
@@ -393,12 +416,14 @@ export class ServiceCore implements Machine {
       outbox.settling = effect;
       this.#runner.change(handler, given, undefined, entry, outcomes, effect.input.length + EFFECT_OVERHEAD);
       outbox.settling = undefined;
+      this.callLog.callCount++;
       for (const observer of this.observers) {
         observer.onOutcome?.(effect.name, input, outcomes);
       }
       return outcomes.at(0);
     };
-    return { service, outbox, format: this.format, nowMs: entry.nowMs, runHandler };
+    const onClaim = (key: string, id: string): void => this.remarks.onClaim(key, id);
+    return { service, outbox, format: this.format, nowMs: entry.nowMs, runHandler, onClaim };
   }
 
   /** Whether the maximum number or length of outcomes is stored for a client, because it does not acknowledge them. */

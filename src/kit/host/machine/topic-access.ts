@@ -98,6 +98,7 @@ export class TopicView {
     decodedPages.set(page, messages);
     const context = new HandlerContext(core, entry, 0, this.#caller, true);
     context.user = this.#user;
+    core.callLog.begin(`topic '${this.topic}'`, entry, true);
     refuseDeclarations(service.state, state.rules);
     try {
       return this.#limited(service, () => {
