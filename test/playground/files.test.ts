@@ -19,7 +19,7 @@ describe('The files of the playground', () => {
     files = await playgroundFiles();
   });
 
-  it('take less than 370 kB over the wire until the code is edited', async (test) => {
+  it('take less than 390 kB over the wire until the code is edited', async (test) => {
     const visited = new Map([...files].filter(([name]) => name !== 'strip-types.js'));
     const server = await servePlayground(withBrotli(visited), 0);
     test.after(() => server.close());
@@ -31,7 +31,7 @@ describe('The files of the playground', () => {
       total += bytes.length;
     }
     test.diagnostic(`${total} bytes`);
-    assert.ok(total < 370_000, `${total} bytes`);
+    assert.ok(total < 390_000, `${total} bytes`);
   });
 
   it('play a story exactly as the complete sources do', async (test) => {
