@@ -2,8 +2,11 @@
 import { AeronError, describeLine, messageOf } from '../agrona/internal.ts';
 import { type LogFields, type LogLevel, type ServedMember, serve } from '../kit/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { exitProcess, prepareDebugging } from '../threads/mod.ts';
+import { exitProcess, pauseCount, prepareDebugging } from '../threads/mod.ts';
 import type { MemberMessage, MemberStart } from './member-processes.ts';
+
+const DIFFERENCE_ADVICE =
+  'Assigning a variable in a debugger has this effect too. To start again without the data, press r, or use --reset.';
 
 const { release, inspect, ...options }: MemberStart = JSON.parse(process.argv[2]!);
 const send = (message: MemberMessage) => new Promise((resolve) => process.send!(message, resolve));
@@ -16,8 +19,9 @@ const logAt =
     if (handler !== undefined) {
       const text = describeLine({ level, message, fields: { ...fields }, handler, call, traceId });
       void send({ kind: 'line', text: `${level.toUpperCase()} ${text}` });
-    } else if (level !== 'info') {
-      void send({ kind: 'log', text: stack === undefined ? message : `${message}\n${stack}` });
+    } else if (level !== 'info' && !(pauseCount() > 0 && message.includes('this member is unhealthy'))) {
+      const advice = /\[(ANSWERS_CHANGED|MEMBERS_DIFFER)\]/.test(message) ? DIFFERENCE_ADVICE : undefined;
+      void send({ kind: 'log', text: [message, stack, advice].filter(Boolean).join('\n') });
     }
   };
 let member: ServedMember | undefined;

@@ -73,10 +73,10 @@ function directoryWith(platform: Platform, directory: string, fileName: string):
   const below = files.stat(path)?.kind === 'directory' ? files.list(path).map((name) => `${path}/${name}`) : [];
   const found = [path, ...below].find((each) => files.exists(`${each}/${fileName}`));
   if (found === undefined) {
-    throw new AeronError(
-      'CONFIGURATION',
-      `there is no ${fileName} in ${path} or its subdirectories: give the directory that contains those of the archive and the cluster`,
-    );
+    const advice = path.endsWith('.tar.gz')
+      ? 'unpack the file with tar -xf, and give that directory'
+      : 'give the directory that contains those of the archive and the cluster';
+    throw new AeronError('CONFIGURATION', `there is no ${fileName} in ${path} or its subdirectories: ${advice}`);
   }
   return found;
 }

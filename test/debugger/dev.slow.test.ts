@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -115,6 +117,10 @@ describe('`aeron dev --inspect`', () => {
       `${await editor.evaluate('try { state.left = 0 } catch ({ message }) { message }')}`,
       /a debugger cannot change/,
     );
+    assert.match(
+      `${await editor.evaluate('try { ctx.random() } catch ({ message }) { message }')}`,
+      /a debugger cannot/,
+    );
     await sleep(PAUSE_MS);
     await editor.resume();
     assert.equal(await answer, 11);
@@ -131,6 +137,7 @@ describe('`aeron dev --inspect`', () => {
     assert.equal((await editor.paused()).line, QUERY);
     await sleep(2000);
     assert.equal(await editor.evaluate('state.left'), 98);
+    assert.equal(await editor.preview('state.prices'), 'A', 'a Map that the handler has not read');
     await editor.resume();
     assert.equal(await answer, 98);
     void call('later', 10);
@@ -138,7 +145,7 @@ describe('`aeron dev --inspect`', () => {
     assert.equal(await editor.evaluate('count'), 10);
     editor[Symbol.dispose]();
     assert.equal(await call('left'), 108);
-    assert.doesNotMatch(dev.output, /crashed|is down|MEMBERS_DIFFER/);
+    assert.doesNotMatch(dev.output, /crashed|is down|MEMBERS_DIFFER|unhealthy/);
   });
 
   it('replays a call of two deploys ago with its log lines, and stops in the code that ran', async () => {
@@ -161,6 +168,27 @@ describe('`aeron dev --inspect`', () => {
     assert.equal(await history.exit(), 0, history.output);
     assert.match(history.output, /buy\(2\) {2}.*11\n {4}DEBUG bought order=\{"id":0,"total":11\}\n/);
     assert.equal(dev.output.split('bought').length - 1, 2);
+  });
+
+  it('replays that call over the network, and from a backup', async () => {
+    const [, id] = /'buy' (\S+):/.exec(await dev.line(/bought/))!;
+    const remote = [
+      '--members',
+      `localhost:${port},localhost:${port + 10},localhost:${port + 20}`,
+      '--credentials',
+      'credentials/operator.key',
+    ];
+    const run = async (exitCode: number, ...words: string[]) => {
+      const child = aeron(...words);
+      assert.equal(await child.exit(), exitCode, child.output);
+      return child.output;
+    };
+    assert.match(await run(0, 'history', '--call', id!, ...remote), /DEBUG bought/);
+    await run(0, 'backup', '--file', 'backup.tar.gz');
+    assert.match(await run(1, 'history', 'backup.tar.gz', '--call', id!), /unpack the file with tar -xf/);
+    mkdirSync(project.pathOf('unpacked'));
+    execFileSync('tar', ['-xf', '../backup.tar.gz'], { cwd: project.pathOf('unpacked') });
+    assert.match(await run(0, 'history', 'unpacked', '--call', id!), /DEBUG bought/);
   });
 
   it('names another port if its own is in use', async () => {

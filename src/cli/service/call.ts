@@ -58,6 +58,9 @@ export async function call(line: Line): Promise<number> {
       console.error(`aeron call: ${reason}. The call may have been applied; only one with --key is safe to repeat`);
       return OUTCOME_UNKNOWN;
     }
+    if (error instanceof CallError && error.callId !== undefined) {
+      error.message += `\nTo replay it: aeron history --call ${error.callId}`;
+    }
     throw error;
   }
 }

@@ -100,6 +100,11 @@ export class TrackedState<S> {
     return this.#mirror;
   }
 
+  /** @throws AeronError READ_ONLY_STATE if the caller is a debugger */
+  refuseDebugger(): void {
+    this.#transaction.refuseDebugger();
+  }
+
   /** Runs an action that reads views, without an effect on the transaction or on live queries. */
   peek<Result>(read: () => Result): Result {
     const transaction = this.#transaction;

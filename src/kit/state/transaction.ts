@@ -339,16 +339,21 @@ export class Transaction {
    * @throws AeronError READ_ONLY_STATE
    */
   checkWritable(node: TrackedNode, key: unknown): void {
-    if (this.isPeeking) {
-      throw new AeronError(
-        'READ_ONLY_STATE',
-        'a debugger cannot change the state, because a replay would not; call a command',
-      );
-    }
+    this.refuseDebugger();
     if (!this.isWritable) {
       throw new AeronError(
         'READ_ONLY_STATE',
         `A query cannot change the state, here ${node.path() + node.step(key)}. Make it a command, or change a copy.`,
+      );
+    }
+  }
+
+  /** @throws AeronError READ_ONLY_STATE */
+  refuseDebugger(): void {
+    if (this.isPeeking) {
+      throw new AeronError(
+        'READ_ONLY_STATE',
+        'a debugger cannot change the state, draw random numbers or cause effects, because a replay would not; call a command',
       );
     }
   }

@@ -19,14 +19,16 @@ export class ViewMirror {
   readonly #views = new Set<object>();
   #root: object | undefined;
   #call = -1;
+  /** While the thread is paused: fills a view that the debugger has read. */
+  #onPeek: ((view: object) => void) | undefined;
 
   constructor(transaction: Transaction) {
     this.#transaction = transaction;
     const { show } = transaction;
     transaction.show = (stored, parent, key): unknown => {
       const view = show.call(transaction, stored, parent, key);
-      if (typeof view === 'object' && view !== null && !transaction.isPeeking) {
-        this.#note(view);
+      if (typeof view === 'object' && view !== null) {
+        transaction.isPeeking ? this.#onPeek?.(view) : this.#note(view);
       }
       return view;
     };
@@ -37,16 +39,21 @@ export class ViewMirror {
     const transaction = this.#transaction;
     const { isPeeking, reads, call } = transaction;
     [transaction.isPeeking, transaction.reads] = [true, undefined];
-    const undos = (this.#call === call ? [this.#root!, ...this.#views] : []).map((view) => {
+    const undos = new Map<object, (() => void) | undefined>();
+    const add = (view: object): void => {
+      this.#onPeek = undefined; // The copy reads further views.
       try {
-        return mirror(view);
+        undos.set(view, undos.has(view) ? undos.get(view) : mirror(view));
       } catch {
-        return undefined; // The debugger has stepped into a change of this object.
+        // The debugger has stepped into a change of this object.
       }
-    });
+      this.#onPeek = add;
+    };
+    (this.#call === call ? [this.#root!, ...this.#views] : []).forEach(add);
     return () => {
+      this.#onPeek = undefined;
       [transaction.isPeeking, transaction.reads] = [isPeeking, reads];
-      for (const undo of undos) {
+      for (const undo of undos.values()) {
         undo?.();
       }
     };

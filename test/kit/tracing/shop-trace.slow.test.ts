@@ -17,7 +17,9 @@ import { until } from '../../robustness/place.ts';
 const TRACING = `import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { BatchSpanProcessor, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
 
-new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())] }).register();`;
+const provider = new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())] });
+provider.register();
+process.once('beforeExit', () => provider.shutdown());`;
 
 const PURCHASE = `POST /api/buy
   shop/buy

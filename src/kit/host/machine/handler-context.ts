@@ -36,6 +36,7 @@ export type OutputListener = (kind: 'effect' | 'topic', name: string, encoded: U
 /** The replicated state that handlers modify through their context. */
 export interface Effects {
   readonly service: AnyService;
+  readonly state: { refuseDebugger(): void };
   readonly timers: Timers;
   readonly topics: Topics;
   readonly followed: FollowedTables | undefined;
@@ -106,6 +107,7 @@ export class HandlerContext implements Context {
   }
 
   random(): number {
+    this.#effects.state.refuseDebugger();
     const { position, nowMs } = this.#entry;
     this.#random ??= new SeededRandom(position % TWO_32, position / TWO_32 + nowMs * 31, this.#run);
     return this.#random.next();
@@ -135,6 +137,7 @@ export class HandlerContext implements Context {
   }
 
   cancel(key: string): boolean {
+    this.#effects.state.refuseDebugger();
     const { timers, format } = this.#effects;
     const exists = this.#hasTimer(key);
     if (exists) {
@@ -160,6 +163,7 @@ export class HandlerContext implements Context {
   }
 
   publish(topic: string, message: unknown): void {
+    this.#effects.state.refuseDebugger();
     const { topics, service } = this.#effects;
     const { maxTopics } = service.limits;
     if (isTableTopic(service.topics[topic])) {
@@ -185,6 +189,7 @@ export class HandlerContext implements Context {
   }
 
   effect(name: string, value: unknown): void {
+    this.#effects.state.refuseDebugger();
     const { service, outbox, format } = this.#effects;
     if (!Object.hasOwn(service.effects, name)) {
       const names = Object.keys(service.effects).join(', ') || 'none';
@@ -244,6 +249,7 @@ export class HandlerContext implements Context {
     deadlineMs: number,
     intervalMs?: number,
   ): void {
+    this.#effects.state.refuseDebugger();
     const { service, timers, format } = this.#effects;
     if (!Object.hasOwn(service.timers, name)) {
       const names = Object.keys(service.timers).join(', ') || 'none';
