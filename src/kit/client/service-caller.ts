@@ -187,8 +187,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    */
   call(name: string, input: unknown, options?: OwnCallOptions): Promise<unknown> {
     const span = this.#options.isTraced === true && isTracing() ? this.#startSpan(name, options?.traceAs) : undefined;
-    const result = this.#call(name, input, options, span);
-    return span === undefined ? result : span.endWith(result);
+    return this.#call(name, input, options, span);
   }
 
   #startSpan(name: string, traceAs: OwnCallOptions['traceAs']): CallSpan | undefined {
@@ -208,7 +207,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     options: OwnCallOptions | undefined,
     span: CallSpan | undefined,
   ): Promise<unknown> {
-    return new Promise((resolve, reject) => {
+    const start = (resolve: (result: unknown) => void, reject: (error: unknown) => void): void => {
       const signal = options?.signal;
       if (this.#isClosed) {
         throw closedError(false);
@@ -242,7 +241,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         isQuery,
         orderAs,
         onRemark: span?.onRemark ?? options?.onRemark,
-        resolve,
+        resolve: span?.resolving(resolve) ?? resolve,
         reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
       };
       if (patience !== undefined) {
@@ -250,7 +249,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       }
       this.#flow.add(call);
       this.#connection.sendSoon();
-    });
+    };
+    return new Promise(span?.failing(start) ?? start);
   }
 
   /** @throws AeronError CONFIGURATION */

@@ -11,6 +11,8 @@ import {
   startSpan,
 } from './open-telemetry.ts';
 
+type Settle = (outcome: unknown) => void;
+
 /** The span of a call, and its three phases. */
 export class CallSpan {
   readonly #span: Span;
@@ -36,16 +38,31 @@ export class CallSpan {
     this.#remark = remark;
   };
 
-  /** Returns a promise like that of the call, and ends the span with it. */
-  async endWith(result: Promise<unknown>): Promise<unknown> {
-    try {
-      return await result;
-    } catch (error) {
-      noteError(this.#span, error);
-      throw error;
-    } finally {
+  /**
+   * Returns a function that ends the span with the result. Chaining a promise instead would resume a sampled caller after the
+   * others, and its next call would miss their message.
+   */
+  resolving(resolve: Settle): Settle {
+    return (result) => {
+      resolve(result);
       this.#end();
-    }
+    };
+  }
+
+  /** Returns an executor of a promise that ends the span if the call fails. */
+  failing(start: (resolve: Settle, reject: Settle) => void): typeof start {
+    return (resolve, reject) => {
+      const fail = (error: unknown): void => {
+        reject(error);
+        noteError(this.#span, error);
+        this.#end();
+      };
+      try {
+        start(resolve, fail);
+      } catch (error) {
+        fail(error);
+      }
+    };
   }
 
   /** The leader reports durations. They are placed before the end of the call, so the clocks of the machines need not agree. */
