@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
+import type { Stage } from '../../interop/stage.ts';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
 import { type CounterCluster, type Peer, until } from './peer.ts';
@@ -31,31 +32,7 @@ export const postgres: Peer<CounterCluster> = {
   window: CONNECTIONS,
   program: 'postgres',
   start: async (stage, program) => {
-    const commandOf = (name: string, ...args: string[]): [string, string[]] => {
-      const [first, ...rest] = [...AS_USER, join(dirname(realpathSync(program)), name), ...args];
-      return [first!, rest];
-    };
-    const port = freePort();
-    const startMember = (id: number, tool: string, ...args: string[]) => {
-      const data = stage.directory(DISK);
-      if (AS_USER.length > 0) {
-        chownSync(dirname(data), NOBODY, NOBODY);
-      }
-      execFileSync(...commandOf(tool, '-D', data, '-U', 'bench', '--no-sync', ...args), { cwd: '/' });
-      const settings = ['-p', `${id === 0 ? port : freePort()}`, '-k', '', '-c', 'synchronous_standby_names=ANY 1 (*)'];
-      return stage.program(`postgres ${id}`, ...commandOf('postgres', '-D', data, ...settings));
-    };
-    const primary = startMember(0, 'initdb', '-A', 'trust');
-    const options = { host: '127.0.0.1', port, user: 'bench', database: 'postgres' };
-    const pool = new pg.Pool({ ...options, max: CONNECTIONS, idleTimeoutMillis: 0 });
-    pool.on('error', () => {});
-    await until('the start of Postgres', () => pool.query('SELECT 1'));
-    const source = ['-h', '127.0.0.1', '-p', `${port}`, '--checkpoint=fast', '--write-recovery-conf'];
-    const members = [primary, ...[1, 2].map((id) => startMember(id, 'pg_basebackup', ...source))];
-    await until('the standbys of Postgres', async () => {
-      const { rowCount } = await pool.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'");
-      return rowCount === 2 || undefined;
-    });
+    const { members, pool, close } = await startPostgres(stage, program, CONNECTIONS);
     await pool.query(SCHEMA);
     // Otherwise the files of the new databases would be written back during the measurement.
     execFileSync('sync');
@@ -78,11 +55,42 @@ export const postgres: Peer<CounterCluster> = {
         const { rows } = await pool.query<{ balance: string }>('SELECT balance FROM accounts ORDER BY id');
         return rows.map(({ balance }) => Number(balance));
       },
-      close: async () => {
-        await pool.end();
-        // Unlike SIGKILL, this ends the other processes of a server too, and frees its shared memory.
-        await Promise.all(members.map((member) => member.kill('SIGQUIT')));
-      },
+      close,
     };
   },
 };
+
+/** Resolves when both standbys follow. */
+export async function startPostgres(stage: Stage, program: string, connections: number) {
+  const commandOf = (name: string, ...args: string[]): [string, string[]] => {
+    const [first, ...rest] = [...AS_USER, join(dirname(realpathSync(program)), name), ...args];
+    return [first!, rest];
+  };
+  const port = freePort();
+  const startMember = (id: number, tool: string, ...args: string[]) => {
+    const data = stage.directory(DISK);
+    if (AS_USER.length > 0) {
+      chownSync(dirname(data), NOBODY, NOBODY);
+    }
+    execFileSync(...commandOf(tool, '-D', data, '-U', 'bench', '--no-sync', ...args), { cwd: '/' });
+    const settings = ['-p', `${id === 0 ? port : freePort()}`, '-k', '', '-c', 'synchronous_standby_names=ANY 1 (*)'];
+    return stage.program(`postgres ${id}`, ...commandOf('postgres', '-D', data, ...settings));
+  };
+  const primary = startMember(0, 'initdb', '-A', 'trust');
+  const options = { host: '127.0.0.1', port, user: 'bench', database: 'postgres' };
+  const pool = new pg.Pool({ ...options, max: connections, idleTimeoutMillis: 0 });
+  pool.on('error', () => {});
+  await until('the start of Postgres', () => pool.query('SELECT 1'));
+  const source = ['-h', '127.0.0.1', '-p', `${port}`, '--checkpoint=fast', '--write-recovery-conf'];
+  const members = [primary, ...[1, 2].map((id) => startMember(id, 'pg_basebackup', ...source))];
+  await until('the standbys of Postgres', async () => {
+    const { rowCount } = await pool.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'");
+    return rowCount === 2 || undefined;
+  });
+  const close = async () => {
+    await pool.end();
+    // Unlike SIGKILL, this ends the other processes of a server too, and frees its shared memory.
+    await Promise.all(members.map((member) => member.kill('SIGQUIT')));
+  };
+  return { members, pool, close };
+}

@@ -1,18 +1,21 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Stage } from '../../interop/stage.ts';
 import { freePort } from '../../ports.ts';
 import { DISK } from '../start-program.ts';
 import { type CounterCluster, loadClient, type Peer, until } from './peer.ts';
-import { ALL_ACCOUNTS, OPENING_BALANCE, type Transfer } from './workload.ts';
+import { ALL_ACCOUNTS, OPENING_BALANCE } from './workload.ts';
+
+type Word = string | number | Buffer;
 
 interface Pipeline {
-  call(command: string, ...args: (string | number)[]): Pipeline;
+  call(command: string, ...args: Word[]): Pipeline;
   exec(): Promise<ReadonlyArray<readonly [error: Error | null, result: unknown]>>;
 }
 interface Client {
   on(event: 'error', handler: () => void): void;
   pipeline(): Pipeline;
-  call(command: string, ...args: (string | number)[]): Promise<string[]>;
+  call(command: string, ...args: Word[]): Promise<string[]>;
   disconnect(): void;
 }
 interface Address {
@@ -46,54 +49,13 @@ export const redis = (isSynced: boolean): Peer<CounterCluster> => ({
   window: 1000,
   program: 'redis-server',
   start: async (stage, program) => {
-    const ports = Array.from({ length: 3 }, () => freePort());
-    const sentinelPorts = ports.map(() => freePort());
-    const members = ports.map((port, id) =>
-      stage.program(`redis ${id}`, program, [
-        ...['--port', `${port}`, '--dir', dirname(stage.directory(DISK)), '--appendonly', 'yes', '--save', ''],
-        ...[
-          '--repl-diskless-sync-delay',
-          '0',
-          '--bind',
-          '127.0.0.1',
-          '--appendfsync',
-          isSynced ? 'always' : 'everysec',
-        ],
-        ...(id === 0 ? [] : ['--replicaof', '127.0.0.1', `${ports[0]}`]),
-      ]),
-    );
-    for (const port of sentinelPorts) {
-      const file = join(dirname(stage.directory()), 'sentinel.conf');
-      writeFileSync(
-        file,
-        `bind 127.0.0.1\nport ${port}\nsentinel monitor bench 127.0.0.1 ${ports[0]} 2\n` +
-          `sentinel down-after-milliseconds bench ${TIMEOUT_MS}\n` +
-          ports
-            .slice(1)
-            .map((replica) => `sentinel known-replica bench 127.0.0.1 ${replica}\n`)
-            .join(''),
-      );
-      stage.program('redis sentinel', program, [file, '--sentinel']);
-    }
-    const Client = loadClient('ioredis', '5.8.2') as Redis;
-    const sentinels = sentinelPorts.map((port) => ({ host: '127.0.0.1', port }));
-    for (const address of sentinels) {
-      await until('the group of Redis', () => knowsAll(new Client(address)));
-    }
-    const client = new Client({
-      sentinels,
-      name: 'bench',
-      // Writes that wait for a new primary would each wait for its replica as well, one after another.
-      enableOfflineQueue: false,
-    });
-    // Without a handler, the lost connection to a killed primary would end this process. It connects again by itself.
-    client.on('error', () => {});
-    await until('the first write to Redis', () => client.call('FUNCTION', 'LOAD', 'REPLACE', LIBRARY));
+    const { members, client } = await startRedis(stage, program, isSynced, LIBRARY);
+    const write = pipelined(client, isSynced);
     await client.call('MSET', ...ALL_ACCOUNTS.flatMap((account) => [account, OPENING_BALANCE]));
     return {
       members,
-      transfer: pipelined(client, isSynced),
-      increment: async () => Number(await replicate(client.pipeline().call('INCR', 0), isSynced)),
+      transfer: ({ from, to, amount }) => write('FCALL', 'transfer', 2, from, to, amount),
+      increment: async () => Number(await write('INCR', 0)),
       count: async () => Number(await client.call('GET', 0)),
       balances: async () => (await client.call('MGET', ...ALL_ACCOUNTS)).map(Number),
       leader: async () => members[0]!,
@@ -102,27 +64,68 @@ export const redis = (isSynced: boolean): Peer<CounterCluster> => ({
   },
 });
 
-/** Transfers that begin together share a pipeline, and one wait for the replicas. */
-function pipelined(client: Client, isSynced: boolean): (transfer: Transfer) => Promise<void> {
-  let open: { pipeline: Pipeline; length: number; committed: Promise<void> } | undefined;
+/** Resolves when the primary has loaded a library of Lua functions. */
+export async function startRedis(stage: Stage, program: string, isSynced: boolean, library: string) {
+  const ports = Array.from({ length: 3 }, () => freePort());
+  const sentinelPorts = ports.map(() => freePort());
+  const members = ports.map((port, id) =>
+    stage.program(`redis ${id}`, program, [
+      ...['--port', `${port}`, '--dir', dirname(stage.directory(DISK)), '--appendonly', 'yes', '--save', ''],
+      ...['--repl-diskless-sync-delay', '0', '--bind', '127.0.0.1', '--appendfsync', isSynced ? 'always' : 'everysec'],
+      ...(id === 0 ? [] : ['--replicaof', '127.0.0.1', `${ports[0]}`]),
+    ]),
+  );
+  for (const port of sentinelPorts) {
+    const file = join(dirname(stage.directory()), 'sentinel.conf');
+    writeFileSync(
+      file,
+      `bind 127.0.0.1\nport ${port}\nsentinel monitor bench 127.0.0.1 ${ports[0]} 2\n` +
+        `sentinel down-after-milliseconds bench ${TIMEOUT_MS}\n` +
+        ports
+          .slice(1)
+          .map((replica) => `sentinel known-replica bench 127.0.0.1 ${replica}\n`)
+          .join(''),
+    );
+    stage.program('redis sentinel', program, [file, '--sentinel']);
+  }
+  const Client = loadClient('ioredis', '5.8.2') as Redis;
+  const sentinels = sentinelPorts.map((port) => ({ host: '127.0.0.1', port }));
+  for (const address of sentinels) {
+    await until('the group of Redis', () => knowsAll(new Client(address)));
+  }
+  const client = new Client({
+    sentinels,
+    name: 'bench',
+    // Writes that wait for a new primary would each wait for its replica as well, one after another.
+    enableOfflineQueue: false,
+  });
+  // Without a handler, the lost connection to a killed primary would end this process. It connects again by itself.
+  client.on('error', () => {});
+  await until('the first write to Redis', () => client.call('FUNCTION', 'LOAD', 'REPLACE', library));
+  return { members, client };
+}
+
+/** Writes that begin together share a pipeline, and one wait for the replicas. */
+export function pipelined(client: Client, isSynced: boolean): (command: string, ...args: Word[]) => Promise<unknown> {
+  let open: { pipeline: Pipeline; length: number; committed: Promise<unknown[]> } | undefined;
   const commit = async (pipeline: Pipeline) => {
     await new Promise((resolve) => process.nextTick(resolve));
     open = undefined;
-    await replicate(pipeline, isSynced);
+    return replicate(pipeline, isSynced);
   };
-  return ({ from, to, amount }) => {
+  return (command, ...args) => {
     if (open === undefined || open.length === PIPELINE_LENGTH) {
       const pipeline = client.pipeline();
       open = { pipeline, length: 0, committed: commit(pipeline) };
     }
-    open.pipeline.call('FCALL', 'transfer', 2, from, to, amount);
-    open.length++;
-    return open.committed;
+    open.pipeline.call(command, ...args);
+    const index = open.length++;
+    return open.committed.then((results) => results[index]);
   };
 }
 
-/** Runs a pipeline, and waits for a replica. Returns the result of the first command. */
-async function replicate(pipeline: Pipeline, isSynced: boolean): Promise<unknown> {
+/** Runs a pipeline, and waits for a replica. Returns the results of its commands. */
+async function replicate(pipeline: Pipeline, isSynced: boolean): Promise<unknown[]> {
   // A replica reports its offsets before it syncs, and then only once a second. A second wait makes it report again.
   pipeline.call('WAIT', 1, WAIT_MS);
   const results = await (isSynced ? pipeline.call('WAITAOF', 1, 1, WAIT_MS) : pipeline).exec();
@@ -130,7 +133,7 @@ async function replicate(pipeline: Pipeline, isSynced: boolean): Promise<unknown
   if (failed !== undefined || [results.at(-1)![1]].flat().includes(0)) {
     throw failed?.[0] ?? new Error(`no replica acknowledged the writes in ${WAIT_MS} ms`);
   }
-  return results[0]![1];
+  return results.map(([, result]) => result);
 }
 
 /** Whether a sentinel knows both replicas and both other sentinels. Before that, it cannot replace the primary. */
