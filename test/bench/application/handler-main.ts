@@ -3,6 +3,8 @@
  * the last seven rounds of 10,000 before the table has `orders` rows.
  */
 import { equal } from 'node:assert/strict';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 import { table } from '../../../src/kit/table/mod.ts';
 import { cpuTimeOfMessage, options } from '../program.ts';
@@ -21,7 +23,9 @@ for (let n = 0; n < count; ) {
   }
   times.push(cpuTimeOfMessage(before, ROUND));
 }
-globalThis.gc?.();
+setFlagsFromString('--expose-gc');
+// The first collection frees buffers in the background, and the second waits for that.
+runInNewContext('gc(); gc()');
 const { heapUsed, arrayBuffers } = process.memoryUsage();
 const median = times.slice(-7).sort((a, b) => a - b)[3];
 console.log(`RESULT handler=${median} row-bytes=${Math.round((heapUsed + arrayBuffers) / count)} hash=${state.hash}`);

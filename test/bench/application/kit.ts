@@ -11,7 +11,8 @@ const LIMIT_MS = 600_000;
 /** Builds the release with the command of a side, starts three members, and runs `client-main`. */
 export async function measureKit(stage: Stage, side: Side, options: Options): Promise<Measure> {
   const folder = dirname(stage.directory(DISK));
-  const aeron = (...words: string[]) => execFileSync(process.execPath, [commandOf(side), ...words], { cwd: folder, stdio: 'pipe' });
+  const aeron = (...words: string[]) =>
+    execFileSync(process.execPath, [commandOf(side), ...words], { cwd: folder, stdio: 'pipe' });
   const release = join(folder, 'orders.release');
   aeron('build', join(ROOT, 'build/test/bench/application/service.js'), '--out', release);
   aeron('credentials', 'init');
