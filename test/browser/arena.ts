@@ -45,7 +45,7 @@ function build(): typeof tickets {
   const pin = encodeField('secret')!;
   for (let id = 2; id <= ROWS; id++) {
     const key = encodeField(id)!;
-    primary!.set(key, codec.encode({ ...ticket(id) }, codec.shapes[0]!));
+    primary!.set(key, codec.encode({ ...ticket(id) }).bytes);
     byPin!.set(pin + key, indexValue(pin.length));
   }
   OWNERS.forEach((owner, first) => {

@@ -17,7 +17,7 @@ import {
   UnfollowEncoder,
   UnwatchEncoder,
 } from '../codecs/mod.ts';
-import { type CallBatch, decode, decodeList, encode, encodeList, type ServiceFacts } from '../encoding/mod.ts';
+import { type CallBatch, decode, decodeList, encode, putList, type ServiceFacts } from '../encoding/mod.ts';
 import { type Outcome, UNREADABLE_OUTCOME } from './calls.ts';
 import { type FollowRequest, type TopicMessages, UNREADABLE } from './followed-topics.ts';
 
@@ -78,14 +78,13 @@ export function calls({
   isRead,
   calls,
 }: CallBatch<Uint8Array>): Uint8Array {
-  const payload = encodeList(calls);
+  const length = calls.reduce((sum, call) => sum + call.length, 0);
   const encoder =
     after === undefined
-      ? begun(new CallsEncoder(), payload.length)
-      : begun(isRead ? new QueriesEncoder() : new CallsAfterQueriesEncoder(), payload.length).after(after);
-  return written(
-    encoder.clientId(clientId).firstSequence(firstSequence).acknowledged(acknowledged).putPayload(payload),
-  );
+      ? begun(new CallsEncoder(), length)
+      : begun(isRead ? new QueriesEncoder() : new CallsAfterQueriesEncoder(), length).after(after);
+  encoder.clientId(clientId).firstSequence(firstSequence).acknowledged(acknowledged);
+  return written({ limit: putList(encoder, calls.length, calls) });
 }
 
 /** Returns the sequence number of the first call in a message with this header; Infinity if there is none. */

@@ -23,6 +23,7 @@ import {
   UNDEFINED,
 } from './format.ts';
 import { arrayIndexIn, setProperty } from './keys.ts';
+import { emptyLayout, MAX_LAYOUT_LENGTH } from './layout.ts';
 import { NEWEST_FORMAT } from './log-format.ts';
 import { decodeWtf8, encodeWtf8, isWellFormed } from './wtf8.ts';
 
@@ -91,24 +92,26 @@ export function decode(data: Uint8Array, fromClient = false, format = NEWEST_FOR
 /**
  * Decodes the values that `encodeFields` has written.
  * @param onObject called with each value that is an object
+ * @param given the values that were encoded, whose strings then need no decoding
  * @throws AeronError MALFORMED_DATA
  */
 export function decodeFields(
   data: Uint8Array,
   start: number,
   end: number,
-  fields: readonly string[],
+  count: number,
   onObject: (value: unknown) => void,
-): Record<string, unknown> {
+  given?: readonly unknown[],
+): unknown[] {
   bytes = data as Uint8Array<ArrayBuffer>;
   isFromClient = false;
   arrayIndexOf = arrayIndexIn(NEWEST_FORMAT);
   position = start;
-  const object: Record<string, unknown> = {};
+  const values = new Array<unknown>(count);
   try {
-    for (const field of fields) {
-      const value = read(1);
-      setProperty(object, field, value);
+    for (let i = 0; i < count; i++) {
+      const value = given !== undefined && (data[position]! & 0xe0) === TEXT ? skipText(given[i]) : read(1);
+      values[i] = value;
       if (typeof value === 'object') {
         onObject(value);
       }
@@ -119,7 +122,7 @@ export function decodeFields(
   if (position !== end) {
     throw malformed('ends before');
   }
-  return object;
+  return values;
 }
 
 /**
@@ -264,10 +267,46 @@ const NOTHING: never[] = [];
 
 function readProperties(head: number, depth: number): Record<string, unknown> {
   const count = readCount(head, 2, depth);
-  const object: Record<string, unknown> = {};
+  if (isCheck || count > MAX_LAYOUT_LENGTH) {
+    return addProperties({}, 0, count, depth);
+  }
+  const values = new Array<unknown>(count);
+  let layout = emptyLayout(depth);
+  for (let i = 0; i < count; i++) {
+    const start = position;
+    const extended = skips(layout.next?.lastBytes) ? layout.next : layout.extended(readKey());
+    if (extended === undefined) {
+      position = start;
+      return addProperties(layout.make(values), i, count, depth);
+    }
+    extended.lastBytes ??= Uint8Array.prototype.slice.call(bytes, start, position);
+    layout = extended;
+    values[i] = read(depth);
+  }
+  return layout.make(values);
+}
+
+/** Skips these bytes if they are next. */
+function skips(expected: Uint8Array | undefined): boolean {
+  const data = bytes;
+  const start = position;
+  if (expected === undefined || start + expected.length > data.length) {
+    return false;
+  }
+  for (let i = 0; i < expected.length; i++) {
+    if (data[start + i] !== expected[i]) {
+      return false;
+    }
+  }
+  position = start + expected.length;
+  return true;
+}
+
+/** Reads the properties that follow the first `from`, none of which is an array index. */
+function addProperties(object: Record<string, unknown>, from: number, count: number, depth: number): typeof object {
   let lastIndex = -1;
   let indexCount = 0;
-  for (let i = 0; i < count; i++) {
+  for (let i = from; i < count; i++) {
     const key = readKey();
     if (i > 0 && !isCheck && Object.hasOwn(object, key)) {
       throw malformed('repeats a key before');
@@ -458,6 +497,12 @@ function readText(head: number): string {
     (isCached ? cachedAscii(start, length) : ascii(start, length)) ??
     textDecoder.decode(bytes.subarray(start, position))
   );
+}
+
+function skipText(text: unknown): unknown {
+  const length = readLength(bytes[position++]!);
+  position += length;
+  return text;
 }
 
 function isDigit(byte: number | undefined): boolean {

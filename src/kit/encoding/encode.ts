@@ -23,6 +23,8 @@ import {
 import { isOwn } from './keys.ts';
 import { checkBigint, checkDepth, elementAt, kindOf, misplacedTable, notPlain, propertiesOf } from './kinds.ts';
 import { explained, keyStep, NotPlain, propertyStep, valueStep, within } from './not-plain.ts';
+import { shortLivedCopy } from './short-lived.ts';
+import { endOfFrozen, MIN_STORED_ROWS, type StoredRow, storedRowsOf } from './stored-rows.ts';
 import { encodeWtf8, isWellFormed } from './wtf8.ts';
 
 const INITIAL_LENGTH = 4096;
@@ -123,12 +125,12 @@ function encoded<Result>(
 }
 
 /**
- * Encodes one byte, followed by some fields of an object without their names.
+ * Encodes one byte, followed by the values of some fields without their names. The result is a `shortLivedCopy`.
  * @throws as `encode`
  */
 export function encodeFields(
   first: number,
-  object: Readonly<Record<string, unknown>>,
+  values: readonly unknown[],
   fields: readonly string[],
   name: string,
 ): Uint8Array {
@@ -137,9 +139,9 @@ export function encodeFields(
   try {
     writeByte(first);
     for (; i < fields.length; i++) {
-      write(object[fields[i]!], FIELD_DEPTH);
+      write(values[i], FIELD_DEPTH);
     }
-    return bytes.slice(start, position);
+    return shortLivedCopy(bytes, start, position);
   } catch (error) {
     throw explained(within(error, propertyStep(fields[i] ?? '')), name);
   } finally {
@@ -163,17 +165,13 @@ export function encodeList(elements: readonly Uint8Array[]): Uint8Array {
   return listFrom(start);
 }
 
-/**
- * Encodes an array from its concatenated encoded elements. Must not be called while another value is being encoded.
- * @param count the number of elements
- */
-export function encodeJoined(elements: Uint8Array, count: number): Uint8Array {
+/** Returns what precedes the encoded elements of an array. Must not be called while another value is being encoded. */
+export function encodeListHead(count: number): Uint8Array {
   if (position > 0) {
     // A query was interrupted while its result was encoded, which skips `finally` blocks.
     releaseBuffer();
   }
   writeHead(ARRAY, count);
-  writeEncoded(elements);
   return listFrom(0);
 }
 
@@ -274,14 +272,57 @@ function widenHead(start: number, count: number): void {
 function writeArray(array: readonly unknown[], depth: number): void {
   const length = array.length;
   writeHead(ARRAY, length);
+  const stored = length >= MIN_STORED_ROWS && depth < FIELD_DEPTH ? storedRowsOf(array) : undefined;
   let i = 0;
   try {
     for (; i < length; i++) {
-      write(elementAt(array, i), depth);
+      const element = elementAt(array, i);
+      const known = stored?.[i];
+      if (known !== undefined && known.row === element) {
+        writeStored(known, depth + 1);
+      } else {
+        write(element, depth);
+      }
     }
   } catch (error) {
     throw within(error, `[${i}]`);
   }
+}
+
+/** Gives the same bytes as `writeProperties`, because each value has only one encoding. */
+function writeStored({ row, layout, bytes: source, start }: StoredRow, depth: number): void {
+  const { names } = layout;
+  layout.encodedNames ??= names.map((name) => encode(name));
+  const { encodedNames } = layout;
+  writeHead(MAP, names.length);
+  for (let i = 0, at = start; i < names.length; i++) {
+    const end = endOfFrozen(source, at);
+    writeRange(encodedNames[i]!, 0, encodedNames[i]!.length);
+    if (end >= 0) {
+      writeRange(source, at, end);
+    } else {
+      try {
+        write(row[names[i]!], depth);
+      } catch (error) {
+        throw within(error, propertyStep(names[i]!));
+      }
+    }
+    at = end >= 0 ? end : ~end;
+  }
+}
+
+function writeRange(source: Uint8Array, start: number, end: number): void {
+  reserve(end - start);
+  const target = bytes;
+  const shift = position - start;
+  if (end - start > SHORT) {
+    target.set(source.subarray(start, end), position);
+  } else {
+    for (let i = start; i < end; i++) {
+      target[i + shift] = source[i]!;
+    }
+  }
+  position = end + shift;
 }
 
 function writeMap(map: ReadonlyMap<unknown, unknown>, depth: number): void {

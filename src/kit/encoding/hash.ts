@@ -1,5 +1,6 @@
 import { isOwn } from './keys.ts';
 import { kindOf, summaryOf } from './kinds.ts';
+import type { Layout } from './layout.ts';
 
 const FACTOR = 0x9e37_79b1;
 /** Tags that distinguish values of different kinds. They are chosen so that numbers in real programs do not cancel them out. */
@@ -133,6 +134,32 @@ function hashOfEntries(map: ReadonlyMap<unknown, unknown>, hash: number): number
     result = hashOf(element, hashOf(key, result));
   }
   return mix(result, TAG.END);
+}
+
+/** Like `hashOf` for the object that a layout makes of these values. */
+export function hashOfFields(layout: Layout, values: readonly unknown[], hash: number): number {
+  layout.hashedWords ??= wordsOf(layout.names);
+  const { hashedWords } = layout;
+  let result = mix(hash, TAG.OBJECT);
+  for (let i = 0, at = 0; at < hashedWords.length; i++) {
+    for (const end = at + 1 + ((hashedWords[at]! + 1) >> 1); at < end; at++) {
+      result = mix(result, hashedWords[at]!);
+    }
+    result = hashOf(values[i], result);
+  }
+  return mix(result, TAG.END);
+}
+
+/** What `hashOfText` mixes for each text: its length, and pairs of characters. */
+function wordsOf(texts: readonly string[]): Int32Array {
+  const words: number[] = [];
+  for (const text of texts) {
+    words.push(text.length);
+    for (let i = 0; i < text.length; i += 2) {
+      words.push(text.charCodeAt(i) | (text.charCodeAt(i + 1) << 16));
+    }
+  }
+  return Int32Array.from(words);
 }
 
 function hashOfProperties(object: Readonly<Record<string, unknown>>, hash: number): number {

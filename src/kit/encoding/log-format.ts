@@ -69,6 +69,8 @@ const FIRST_FORMATS = {
   unhashedReads: 8,
   /** Libraries may schedule work and write to open files: see `platform/guard/guarded.ts`. */
   libraryOutput: 8,
+  /** A row is validated once if its schema leaves the nested values as they are. */
+  singleValidation: 8,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;

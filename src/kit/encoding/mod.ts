@@ -55,25 +55,29 @@ export {
   encode,
   encodeCall,
   encodeFields,
-  encodeJoined,
   encodeList,
+  encodeListHead,
   encodePair,
   encodePairInto,
   encodeState,
 } from './encode.ts';
-export { hashOf, hashOfBytes } from './hash.ts';
+export { hashOf, hashOfBytes, hashOfFields } from './hash.ts';
 export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { isDate, KIND, kindOf, PROPERTIES, summaryOf, TABLE, type TableSummary } from './kinds.ts';
+export { Layout } from './layout.ts';
 export { type FormatRule, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { LogRules } from './log-rules.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
+export { putList } from './put-list.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
 export { roughLength } from './rough-length.ts';
 export { COMPARING_IMAGES, type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
+export { shortLivedCopy } from './short-lived.ts';
 export { areEqual, difference, show } from './show.ts';
 export { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from './skip-messages.ts';
 export { parseSlotKey, type SlotKey, slotKey } from './slot-key.ts';
+export { MIN_STORED_ROWS, noteStoredRows, type StoredRow } from './stored-rows.ts';
 export { unorderedHashOf } from './unordered-hash.ts';
 export {
   checkUser,

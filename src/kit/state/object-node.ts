@@ -36,7 +36,7 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
   private freeze(): void {
     const values = Object.values(this.source);
     const isSmall = values.length <= MAX_COPIED_PROPERTIES;
-    const copy = isSmall && values.every((value) => typeof value !== 'object' || value === null) ? {} : undefined;
+    const copy = isSmall && values.every(isPrimitive) ? {} : undefined;
     if (copy !== undefined) {
       fillCopy(copy, this.source, 1);
     }
@@ -90,6 +90,9 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
   }
 
   private properties(target: Target): Plain {
+    if (!this.hides && this.transaction.reads === undefined && Object.values(this.source).every(isPrimitive)) {
+      return this.source; // Only the encoder and the copier get it.
+    }
     const properties: Plain = {};
     for (const key of this.ownKeys(target)) {
       setProperty(properties, key, this.read(key));
@@ -155,6 +158,10 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
   }
 }
 Object.assign(ObjectNode.prototype, { defineProperty: REFUSED, setPrototypeOf: REFUSED });
+
+function isPrimitive(value: unknown): boolean {
+  return typeof value !== 'object' || value === null;
+}
 
 /** Adapts a plain object to the interface of a Map. */
 class ObjectEntries implements Entries {

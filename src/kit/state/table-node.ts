@@ -15,13 +15,10 @@ const ANY_ROW: readonly never[] = [];
  * has written many rows, one more note has a copy of the table, which shares its pages, and later writes are not noted.
  */
 export class TableNode extends TrackedNode {
-  view: object = this.newView();
   declare readonly source: TableView;
+  readonly store: TableStore = (this as TableNode).source[TABLE];
+  view: object = this.newView();
   private checkpoint: TableStore | undefined = undefined;
-
-  get store(): TableStore {
-    return this.source[TABLE];
-  }
 
   protected newView(): object {
     // Otherwise, `table[key] = row` would be lost without an error.
@@ -81,6 +78,14 @@ class CallAccess implements TableAccess {
 
   get rules(): LogRules {
     return this.node.transaction.rules;
+  }
+
+  get isReadOnly(): boolean {
+    return !this.node.transaction.isWritable;
+  }
+
+  get ignoresReads(): boolean {
+    return this.node.transaction.reads === undefined;
   }
 
   get maxReadLength(): number {

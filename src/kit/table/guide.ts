@@ -9,7 +9,7 @@ const HEAD_LENGTH = 6;
  */
 export class Guide {
   private readonly bounds: readonly Key[];
-  private readonly prefix: Key;
+  private readonly prefix: readonly number[];
   private readonly heads: number[] = [0];
 
   /** @param bounds the first one counts as lower than any key */
@@ -20,22 +20,26 @@ export class Guide {
       length++;
     }
     this.bounds = bounds;
-    this.prefix = first.slice(0, length);
+    this.prefix = Array.from({ length }, (_, i) => first.charCodeAt(i));
     for (let i = 1; i < bounds.length; i++) {
       this.heads.push(headOf(bounds[i]!, length));
     }
   }
 
-  /** Returns the index of the last bound that is not above a key. */
-  find(key: Key): number {
+  /** Returns the index of the last bound that is not above a key. @param codes begins with its bytes */
+  find(key: Key, codes: Uint8Array): number {
     const { bounds, prefix, heads } = this;
+    const { length } = key;
     for (let i = 0; i < prefix.length; i++) {
-      const order = i < key.length ? key.charCodeAt(i) - prefix.charCodeAt(i) : -1;
+      const order = i < length ? codes[i]! - prefix[i]! : -1;
       if (order !== 0) {
         return order < 0 ? 0 : heads.length - 1;
       }
     }
-    const head = headOf(key, prefix.length);
+    let head = 0;
+    for (let i = prefix.length; i < prefix.length + HEAD_LENGTH; i++) {
+      head = head * 256 + (i < length ? codes[i]! : 0);
+    }
     let low = 0;
     for (let high = heads.length; high - low > 1; ) {
       const middle = (low + high) >> 1;

@@ -21,6 +21,10 @@ export const END: Key = '\xff';
 
 const { fromCharCode } = String;
 const float = new DataView(new ArrayBuffer(8));
+/** For each number of bytes, an array of its tag and room for them. */
+const DIGITS: number[][] = Array.from({ length: 8 }, (_, count) =>
+  Array.from({ length: count + 1 }, () => 0x10 + count),
+);
 const PLAIN = /^[ -~]*$/;
 
 /** Returns undefined for a value that cannot be in a key. The result of an overlong one is cut, but still too long. */
@@ -50,13 +54,16 @@ function encodeNumber(value: number): Key {
     return value < 0 ? `\x10${bitsOf(value, 0xff)}` : `\x18${bitsOf(value, 0)}`;
   }
   const whole = Math.floor(value);
-  let rest = 2 * whole + (whole === value ? 0 : 1);
-  let digits = '';
-  do {
-    digits = fromCharCode(rest & 0xff) + digits;
-    rest = Math.floor(rest / 256);
-  } while (rest > 0);
-  return fromCharCode(0x10 + digits.length) + digits + (whole === value ? '' : bitsOf(value, 0));
+  const doubled = 2 * whole + (whole === value ? 0 : 1);
+  const high = Math.floor(doubled / 2 ** 32);
+  const low = doubled >>> 0;
+  const count = high === 0 ? 4 - (Math.clz32(low | 1) >> 3) : 8 - (Math.clz32(high) >> 3);
+  const codes = DIGITS[count]!;
+  for (let i = 0; i < count; i++) {
+    codes[count - i] = ((i < 4 ? low : high) >>> (8 * (i & 3))) & 0xff;
+  }
+  const digits = fromCharCode.apply(undefined, codes);
+  return whole === value ? digits : digits + bitsOf(value, 0);
 }
 
 function bitsOf(value: number, mask: number): Key {

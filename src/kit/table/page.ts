@@ -86,22 +86,39 @@ export class Page {
     return this.bytes.length - HEADER - this.free;
   }
 
-  /** Returns the slot of a key. If it is missing, the result is `~slot` for the place where it belongs. */
-  find(key: Key): number {
+  /**
+   * Returns the slot of a key. If it is missing, the result is `~slot` for the place where it belongs.
+   * @param codes begins with the `length` bytes of the key
+   * @param hint a slot above 0 where the key probably belongs
+   */
+  find(codes: Uint8Array, length: number, hint: number): number {
     const { bytes } = this;
     let low = 0;
     let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const order = compare(bytes, uint16At(bytes, HEADER + SLOT * middle), key);
+    // All keys between the bounds begin with the bytes that the key shares with both of them.
+    let sharedBelow = 0;
+    let sharedAbove = 0;
+    for (let middle = hint > 0 && hint <= high ? hint - 1 : high >> 1; low < high; ) {
+      const offset = uint16At(bytes, HEADER + SLOT * middle);
+      const start = contentOf(bytes, offset);
+      const ownLength = after(bytes, offset) - start;
+      const common = Math.min(ownLength, length);
+      let i = Math.min(sharedBelow, sharedAbove);
+      while (i < common && bytes[start + i] === codes[i]) {
+        i++;
+      }
+      const order = i < common ? bytes[start + i]! - codes[i]! : ownLength - length;
       if (order === 0) {
         return middle;
       }
       if (order < 0) {
         low = middle + 1;
+        sharedBelow = i;
       } else {
         high = middle;
+        sharedAbove = i;
       }
+      middle = low === hint && hint > 0 ? low : (low + high) >> 1;
     }
     return ~low;
   }
@@ -241,18 +258,6 @@ function putLength(bytes: Uint8Array, at: number, length: number): number {
   bytes[at + 1] = length;
   bytes[at + 2] = length >> 8;
   return at + 3;
-}
-
-function compare(bytes: Uint8Array, offset: number, key: Key): number {
-  const start = contentOf(bytes, offset);
-  const length = after(bytes, offset) - start;
-  for (let i = 0, common = Math.min(length, key.length); i < common; i++) {
-    const order = bytes[start + i]! - key.charCodeAt(i);
-    if (order !== 0) {
-      return order;
-    }
-  }
-  return length - key.length;
 }
 
 /** No key is a prefix of another one. */

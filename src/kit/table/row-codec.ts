@@ -1,9 +1,15 @@
 import { AeronError } from '../../platform/mod.ts';
-import { decodeFields, encode, encodeFields } from '../encoding/mod.ts';
+import { decodeFields, encode, encodeFields, isOwn, Layout, type StoredRow } from '../encoding/mod.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** The names of a row's fields, in their order. */
 export type Shape = readonly string[];
+
+/** A row before it becomes an object. The objects among its values are frozen. */
+export interface Fields {
+  readonly layout: Layout;
+  readonly values: readonly unknown[];
+}
 
 const MAX_SHAPES = 255;
 const MAX_SHAPE_LENGTH = 2048;
@@ -14,6 +20,8 @@ const WRAPPER: Shape = ['row'];
 export class RowCodec {
   /** Grows at the end. A rollback shortens it again. */
   readonly shapes: Shape[];
+  /** By the number of a shape. One whose names are not that shape any more is replaced. */
+  private readonly layouts: Layout[] = [];
 
   constructor(shapes: readonly Shape[] = []) {
     this.shapes = [...shapes];
@@ -24,10 +32,12 @@ export class RowCodec {
    */
   numberOf(shape: Shape): number {
     const { shapes } = this;
-    const known = shapes.findIndex(
-      (each) => each.length === shape.length && each.every((name, i) => name === shape[i]),
-    );
-    return known >= 0 ? known : encode(shape).length > MAX_SHAPE_LENGTH ? MAX_SHAPES : shapes.length;
+    for (let i = 0; i < shapes.length; i++) {
+      if (isSameShape(shapes[i]!, shape)) {
+        return i;
+      }
+    }
+    return encode(shape).length > MAX_SHAPE_LENGTH ? MAX_SHAPES : shapes.length;
   }
 
   /** Whether `shapes` needs the shape of this encoded row. */
@@ -35,30 +45,87 @@ export class RowCodec {
     return bytes[0] === this.shapes.length && bytes[0] < MAX_SHAPES;
   }
 
-  /** @throws AeronError NOT_PLAIN_DATA */
-  encode(row: Row, shape: Shape): Uint8Array {
+  /**
+   * Returns the bytes of a row, which are for short use, and what reading them would give.
+   * @throws AeronError NOT_PLAIN_DATA
+   */
+  encode(row: Row): Fields & { readonly bytes: Uint8Array } {
+    const shape = Object.keys(row);
     const number = this.numberOf(shape);
-    return number === MAX_SHAPES ? encodeFields(number, { row }, WRAPPER, '') : encodeFields(number, row, shape, 'row');
+    if (number === MAX_SHAPES) {
+      const bytes = encodeFields(number, [row], WRAPPER, '');
+      return { ...this.read(bytes, 0, bytes.length), bytes };
+    }
+    const values = Object.values(row);
+    const bytes = encodeFields(number, values, shape, 'row');
+    const layout = this.layoutOf(number) ?? new Layout(shape);
+    // The handler keeps its objects, so the row needs copies.
+    const copies = values.some(isObject) ? decodeFields(bytes, 1, bytes.length, shape.length, freeze, values) : values;
+    return { layout, values: copies, bytes };
   }
 
   /**
    * Returns a frozen row.
    * @throws AeronError MALFORMED_DATA
    */
-  decode(bytes: Uint8Array, start: number, end: number, shape: Shape | undefined = this.shapes[bytes[start]!]): Row {
+  decode(bytes: Uint8Array, start: number, end: number): Row {
+    const { layout, values } = this.read(bytes, start, end);
+    return Object.freeze(layout.make(values));
+  }
+
+  /** Returns undefined for a row that is stored with its names. */
+  storedRow(row: Row, bytes: Uint8Array, start: number): StoredRow | undefined {
+    const layout = this.layouts[bytes[start]!];
+    return layout && { row, layout, bytes, start: start + 1 };
+  }
+
+  /** @throws AeronError MALFORMED_DATA */
+  read(bytes: Uint8Array, start: number, end: number): Fields {
     if (bytes[start] === MAX_SHAPES) {
-      return decodeFields(bytes, start + 1, end, WRAPPER, freeze)['row'] as Row;
+      const row = decodeFields(bytes, start + 1, end, 1, freeze)[0] as Row;
+      return { layout: new Layout(Object.keys(row)), values: Object.values(row) };
     }
-    if (shape === undefined) {
+    const layout = this.layoutOf(bytes[start]!);
+    if (layout === undefined) {
       throw new AeronError('MALFORMED_DATA', `a row has shape ${bytes[start]} of ${this.shapes.length}`);
     }
-    return Object.freeze(decodeFields(bytes, start + 1, end, shape, freeze));
+    return { layout, values: decodeFields(bytes, start + 1, end, layout.names.length, freeze) };
   }
+
+  private layoutOf(number: number): Layout | undefined {
+    const shape = this.shapes[number];
+    if (shape !== undefined && this.layouts[number]?.names !== shape) {
+      this.layouts[number] = new Layout(shape);
+    }
+    return shape && this.layouts[number];
+  }
+}
+
+function isSameShape(shape: Shape, other: Shape): boolean {
+  let i = 0;
+  while (i < shape.length && shape[i] === other[i]) {
+    i++;
+  }
+  return i === shape.length && i === other.length;
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
 }
 
 /** Dates, bytes, Maps and Sets cannot be frozen. */
 function freeze(value: unknown): void {
-  if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)) {
-    Object.values(Object.freeze(value)).forEach(freeze);
+  if (!isObject(value) || ArrayBuffer.isView(value)) {
+    return;
   }
+  if (Array.isArray(value)) {
+    value.forEach(freeze);
+  } else {
+    for (const key in value) {
+      if (isOwn(value, key)) {
+        freeze((value as Row)[key]);
+      }
+    }
+  }
+  Object.freeze(value);
 }

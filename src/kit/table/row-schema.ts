@@ -2,8 +2,8 @@ import { messageOf } from '../../agrona/internal.ts';
 import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { ValidationIssue, Validator } from '../definition/mod.ts';
-import { decode, encode, explained, type LogRules, unorderedHashOf } from '../encoding/mod.ts';
-import type { Row } from './row-codec.ts';
+import { decode, encode, explained, hashOf, isDate, type LogRules, unorderedHashOf } from '../encoding/mod.ts';
+import { isObject, type Row } from './row-codec.ts';
 
 const MAX_ISSUE_LENGTH = 250;
 const SAMPLE_INTERVAL = 64;
@@ -34,25 +34,49 @@ export function checkedRow(schema: RowSchema | undefined, given: unknown, title:
   return row;
 }
 
-/** Like `checkedRow`, also for a schema that changes its argument, at any depth, instead of returning a changed copy. */
-export function repeatableRow(schema: RowSchema | undefined, given: unknown, title: string): Row {
-  const before: Record<string, unknown> = { ...(given as Row) };
-  let times: Map<unknown, number> | undefined;
-  for (const name in before) {
-    if (typeof before[name] === 'object' && isDate(before[name])) {
-      times = (times ?? new Map()).set(before[name], before[name].getTime());
-    }
-  }
+/**
+ * Like `checkedRow`, also for a schema that changes its argument, at any depth, instead of returning a changed copy.
+ * @param comparesNested whether to compare nested values by their hashes. Otherwise, a row that has one is validated twice.
+ */
+export function repeatableRow(
+  schema: RowSchema | undefined,
+  given: unknown,
+  title: string,
+  comparesNested: boolean,
+): Row {
+  const names = Object.keys(given ?? {});
+  const values = Object.values(given ?? {});
+  const marks = values.some(isObject) ? values.map((value) => markOf(value, comparesNested)) : undefined;
   const row = outputOf(schema, given, title);
+  let i = 0;
   for (const name in row) {
     const value = row[name];
-    const isObject = typeof value === 'object' && value !== null;
-    if (value !== before[name] || (isObject && !(isDate(value) && times?.get(value) === value.getTime()))) {
+    const at = names[i] === name ? i : names.indexOf(name);
+    const isSame = isObject(value)
+      ? (comparesNested || value === values[at]) && marks?.[at] === markOf(value, comparesNested)
+      : value === values[at];
+    if (!isSame) {
       checkStoredRow(schema, row, title, hashesOf(row));
       break;
     }
+    i++;
   }
   return row;
+}
+
+/** Returns a number that changes with an object, or NaN if there is none. */
+function markOf(value: unknown, isHashed: boolean): number {
+  if (!isObject(value)) {
+    return Number.NaN;
+  }
+  if (!isHashed) {
+    return isDate(value) ? value.getTime() : Number.NaN;
+  }
+  try {
+    return hashOf(value, 0);
+  } catch {
+    return Number.NaN; // The schema may convert or drop what is not plain data.
+  }
 }
 
 /** Warns of a row that `repeatableRow` would refuse. That takes a copy, so after the first rows it checks only a few. */
@@ -162,10 +186,6 @@ function hashesOf(row: Row): Map<string, number> {
     throw explained(error, 'a field of the row');
   }
   return hashes;
-}
-
-function isDate(value: unknown): value is Date {
-  return Object.prototype.toString.call(value) === '[object Date]';
 }
 
 function isShallowCopy(row: Row, given: unknown): boolean {

@@ -1,4 +1,11 @@
-import { type FormatRule, type LogRules, ViewIterator } from '../encoding/mod.ts';
+import {
+  type FormatRule,
+  type LogRules,
+  MIN_STORED_ROWS,
+  noteStoredRows,
+  type StoredRow,
+  ViewIterator,
+} from '../encoding/mod.ts';
 import type { Key } from './page.ts';
 import { continueAfter, invalidRange, type Range, type Span } from './range.ts';
 import type { Row } from './row-codec.ts';
@@ -7,6 +14,8 @@ import { Place } from './tree.ts';
 
 /** The heap that a decoded row takes besides its values, in bytes. */
 const ROW_OVERHEAD = 100;
+/** A query that reads more rows at once is more likely to sum them up than to return them. */
+const MAX_STORED_ROWS = 10_000;
 
 /** Connects a table to the call that uses it. */
 export interface TableAccess {
@@ -14,6 +23,10 @@ export interface TableAccess {
   readonly rules?: LogRules;
   /** The estimated heap that one array of rows may take, in bytes. */
   readonly maxReadLength: number;
+  /** True in a query, whose result is likely to contain the rows that it reads. */
+  readonly isReadOnly?: boolean;
+  /** True if `onRead` has no effect. */
+  readonly ignoresReads?: boolean;
   /** Throws if the table must not be used any more. */
   check(): void;
   /** @param rule one that the log format must have */
@@ -66,6 +79,9 @@ export class Scan extends ViewIterator<Row> {
       this.locate();
     }
     let room = wanted > 1 ? this.access.maxReadLength : Infinity;
+    const count = Math.min(wanted, this.remaining);
+    const isSent = this.access.isReadOnly === true && count >= MIN_STORED_ROWS && count <= MAX_STORED_ROWS;
+    const stored: Array<StoredRow | undefined> | undefined = isSent ? [] : undefined;
     while (rows.length < wanted && this.remaining > 0) {
       const place = store.placeOfRow(range.index, this.advance());
       room -= ROW_OVERHEAD + 2 * place.page.lengthAt(place.slot);
@@ -80,7 +96,12 @@ export class Scan extends ViewIterator<Row> {
         );
         room = Infinity;
       }
-      rows.push(store.rowAt(store.primary, place));
+      const row = store.rowAt(store.primary, place);
+      rows.push(row);
+      stored?.push(store.codec.storedRow(row, place.page.bytes, place.page.valueStart(place.slot)));
+    }
+    if (stored !== undefined) {
+      noteStoredRows(rows, stored, store);
     }
     this.taken += rows.length;
     this.lastKey = rows.length > 0 ? this.place.page.keyAt(this.place.slot) : this.lastKey;

@@ -1,10 +1,10 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
-import { hashOf, type LogRules, show, type TableSummary } from '../encoding/mod.ts';
+import { hashOfFields, hasRule, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, MAX_KEY_LENGTH } from './keys.ts';
 import { type Key, MAX_VALUE_LENGTH } from './page.ts';
-import { type Row, RowCodec, type Shape } from './row-codec.ts';
+import { type Fields, isObject, type Row, RowCodec, type Shape } from './row-codec.ts';
 import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow, sampleRow } from './row-schema.ts';
 import { Place, Tree } from './tree.ts';
 
@@ -24,8 +24,8 @@ export interface Index extends IndexSpec {
   readonly tree: Tree;
 }
 
-/** One version of a row. Only `row` is ever given to a handler. */
-export interface Version {
+/** One version of a row, for the time of a call. Only `row` is ever given to a handler, and is frozen then. */
+export interface Version extends Fields {
   readonly row: Row;
   readonly bytes: Uint8Array;
   /** Its key in each of `indexes`. */
@@ -59,6 +59,7 @@ export class TableStore implements TableSummary {
   /** Changes with each write, so that an iterator knows when to find its place again. */
   revision: number = 0;
   private readonly keepsRows: boolean;
+  private lastRead: { readonly key: Key; readonly revision: number; readonly fields: Fields } | undefined = undefined;
 
   constructor(
     field: string | undefined,
@@ -82,7 +83,11 @@ export class TableStore implements TableSummary {
   }
 
   get length(): number {
-    return this.indexes.reduce((sum, { tree }) => sum + tree.length, 0);
+    let sum = 0;
+    for (const { tree } of this.indexes) {
+      sum += tree.length;
+    }
+    return sum;
   }
 
   /**
@@ -122,6 +127,18 @@ export class TableStore implements TableSummary {
     return place.slot < 0 ? undefined : this.rowAt(this.primary, place);
   }
 
+  /** Like `get`, and remembers the fields for `versionAt`, because a handler often reads a row before it writes it. */
+  getBeforeWrite(key: Key): Row | undefined {
+    const { page, slot } = this.primary.tree.find(key);
+    if (slot < 0) {
+      return undefined;
+    }
+    const fields = this.codec.read(page.bytes, page.valueStart(slot), page.valueEnd(slot));
+    // The handler could change a date, or compare objects by identity.
+    this.lastRead = fields.values.some(isObject) ? undefined : { key, revision: this.revision, fields };
+    return Object.freeze(fields.layout.make(fields.values));
+  }
+
   /** @throws AeronError MALFORMED_DATA */
   rowAt(index: Index, place: Place): Row {
     const { page, slot } = this.placeOfRow(index, place);
@@ -148,7 +165,13 @@ export class TableStore implements TableSummary {
 
   versionAt(key: Key): Version | undefined {
     const { page, slot } = this.primary.tree.find(key);
-    return slot < 0 ? undefined : this.versionOf(page.bytes.slice(page.valueStart(slot), page.valueEnd(slot)));
+    if (slot < 0) {
+      return undefined;
+    }
+    const bytes = shortLivedCopy(page.bytes, page.valueStart(slot), page.valueEnd(slot));
+    const { lastRead } = this;
+    const isKnown = lastRead?.revision === this.revision && lastRead.key === key;
+    return this.versionOf(bytes, isKnown ? lastRead.fields : this.codec.read(bytes, 0, bytes.length), undefined, key);
   }
 
   /**
@@ -160,9 +183,11 @@ export class TableStore implements TableSummary {
     const { indexes, title, revision } = this;
     const mayChange = rules !== undefined && !this.keepsRows;
     const isStrict = mayChange && rules.enforces('changingSchemas');
-    const row = (isStrict ? repeatableRow : checkedRow)(this.schema, given, title);
-    const shape = Object.keys(row);
-    const bytes = this.codec.encode(row, shape);
+    const row = isStrict
+      ? repeatableRow(this.schema, given, title, hasRule(rules.format, 'singleValidation'))
+      : checkedRow(this.schema, given, title);
+    const fields = this.codec.encode(row);
+    const { bytes } = fields;
     if (bytes.length > MAX_VALUE_LENGTH) {
       throw invalidRow(
         title,
@@ -172,7 +197,7 @@ export class TableStore implements TableSummary {
     if (revision !== this.revision) {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
-    const after = this.versionOf(bytes, shape, before);
+    const after = this.versionOf(bytes, fields, before);
     if (mayChange && !isStrict && rules.askedStrictness === undefined) {
       sampleRow(this.schema!, after.row, title, rules);
     }
@@ -193,7 +218,7 @@ export class TableStore implements TableSummary {
 
   apply({ before, after, oldHash }: Change): void {
     if (after !== undefined && this.codec.lacksShapeOf(after.bytes)) {
-      this.codec.shapes.push(Object.keys(after.row));
+      this.codec.shapes.push(after.layout.names);
     }
     this.replace(before, after);
     this.hash = (oldHash - (before?.hash ?? 0) + (after?.hash ?? 0)) | 0;
@@ -304,17 +329,20 @@ export class TableStore implements TableSummary {
   }
 
   /** @param before lends the keys whose fields are unchanged */
-  private versionOf(bytes: Uint8Array, shape?: Shape, before?: Version): Version {
-    const row = this.codec.decode(bytes, 0, bytes.length, shape);
+  private versionOf(bytes: Uint8Array, { layout, values }: Fields, before?: Version, key?: Key): Version {
+    const row = layout.make(values);
     const keys = new Array<Key>(this.indexes.length);
     for (let i = 0; i < keys.length; i++) {
       const index = this.indexes[i]!;
-      const isKept = before !== undefined && index.fields.every((field) => row[field] === before.row[field]);
-      keys[i] = isKept ? before.keys[i]! : this.fieldsOf(index, row) + (i === 0 ? '' : keys[0]!);
+      if (before !== undefined && haveSameValues(index.fields, row, before.row)) {
+        keys[i] = before.keys[i]!;
+      } else {
+        keys[i] = i === 0 ? (key ?? this.fieldsOf(index, row)) : this.fieldsOf(index, row) + keys[0]!;
+      }
     }
-    const hash = hashOf(row, 0);
+    const hash = hashOfFields(layout, values, 0);
     // Without this step, the sum would often miss that two rows have swapped a value.
-    return { row, bytes, keys, hash: Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 7) };
+    return { row, layout, values, bytes, keys, hash: Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 7) };
   }
 
   /** Encodes the fields of a key or an index in a row. @throws AeronError INVALID_KEY */
@@ -354,6 +382,15 @@ export class TableStore implements TableSummary {
 
 export function emptyIndexes(specs: readonly IndexSpec[]): Index[] {
   return specs.map((spec) => ({ ...spec, tree: new Tree() }));
+}
+
+function haveSameValues(fields: readonly string[], row: Row, other: Row): boolean {
+  for (const field of fields) {
+    if (row[field] !== other[field]) {
+      return false;
+    }
+  }
+  return true;
 }
 
 function hasSameFields({ fields }: IndexSpec, other: IndexSpec): boolean {

@@ -9,6 +9,8 @@ const MERGED_FILL = 0.75;
 const EMPTY = Page.create();
 EMPTY.holders = Infinity;
 const scratch = Page.create();
+/** The bytes of the key that `find` seeks, which are faster to read than its characters. */
+const sought = new Uint8Array(256);
 
 /** Consecutive pages, each with the lowest key that belongs in it and its number of entries. */
 interface Group {
@@ -45,6 +47,10 @@ export class Tree {
   /** Undefined after `groups` have changed. */
   private guide: Guide | undefined = undefined;
   private readonly place: Place = new Place();
+  /** The key whose place that is. A call often reads a row, and then writes it. */
+  private found: Key | undefined = undefined;
+  /** The slot after the last insertion, where the next key of a rising sequence belongs. It is only a hint. */
+  private nextSlot: number = 0;
 
   /**
    * Takes over the next pages, which must have `size` entries.
@@ -106,6 +112,7 @@ export class Tree {
 
   /** Takes over the entries of a copy, which must not be used any more. */
   revertTo(copy: Tree): void {
+    this.found = undefined;
     this.release();
     this.groups = copy.groups;
     this.size = copy.size;
@@ -116,13 +123,25 @@ export class Tree {
   /** Returns the place of a key until the next use of the tree. Its slot is negative if the key is missing. */
   find(key: Key): Place {
     const { groups, place } = this;
+    if (key === this.found) {
+      return place;
+    }
+    this.found = undefined;
+    const { length } = key;
+    const codes = length <= sought.length ? sought : new Uint8Array(length);
+    for (let i = 0; i < length; i++) {
+      codes[i] = key.charCodeAt(i);
+    }
     this.guide ??= new Guide(groups.map(({ bounds }) => bounds[0]!));
-    place.groupIndex = this.guide.find(key);
+    place.groupIndex = groups.length === 1 ? 0 : this.guide.find(key, codes);
     const group = groups[place.groupIndex]!;
     group.guide ??= new Guide(group.bounds);
-    place.pageIndex = group.guide.find(key);
-    place.page = group.pages[place.pageIndex]!;
-    place.slot = place.page.find(key);
+    place.pageIndex = group.guide.find(key, codes);
+    const page = group.pages[place.pageIndex]!;
+    place.slot = page.find(codes, length, page === place.page ? this.nextSlot : 0);
+    place.page = page;
+    this.nextSlot = 0;
+    this.found = key;
     return place;
   }
 
@@ -164,6 +183,7 @@ export class Tree {
       const place = this.find(key);
       const { page, slot, pageIndex } = place;
       const group = this.groups[place.groupIndex]!;
+      this.found = undefined;
       if (slot >= 0 && page.lengthAt(slot) === length) {
         writable(group, pageIndex).bytes.set(value, page.valueStart(slot));
         return;
@@ -180,6 +200,7 @@ export class Tree {
         group.size++;
         this.size++;
         this.length += length;
+        this.nextSlot = ~slot + 1;
         return;
       }
     }
@@ -188,6 +209,7 @@ export class Tree {
   delete(key: Key): void {
     const place = this.find(key);
     if (place.slot >= 0) {
+      this.found = undefined;
       this.remove(place);
     }
   }

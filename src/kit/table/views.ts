@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { areEqual, setProperty, show, TABLE } from '../encoding/mod.ts';
+import { areEqual, isOwn, setProperty, show, TABLE } from '../encoding/mod.ts';
 import { checkReadable } from './declarations.ts';
 import { END } from './keys.ts';
 import type { Key } from './page.ts';
@@ -93,7 +93,7 @@ export class TableView extends IndexView {
   }
 
   override get(key: unknown): Row | undefined {
-    return this.#store.get(this.#read(key, true));
+    return this.#store.getBeforeWrite(this.#read(key, true));
   }
 
   has(key: unknown): boolean {
@@ -104,7 +104,7 @@ export class TableView extends IndexView {
     this.#access.checkWritable();
     const change = this.#store.prepare(undefined, row, this.#access.rules);
     this.#access.apply(change);
-    return change.after!.row;
+    return Object.freeze(change.after!.row);
   }
 
   update(key: unknown, changes: unknown): Row {
@@ -112,30 +112,35 @@ export class TableView extends IndexView {
     const replaces = typeof changes === 'function';
     this.#access.checkWritable(replaces ? 'tableRemovals' : undefined);
     const shown = replaces ? this.#existing(key) : undefined;
-    const given: unknown = replaces ? changes(shown!.row) : changes;
+    const given: unknown = replaces ? changes(Object.freeze(shown!.row)) : changes;
     if (!isRow(given)) {
       throw invalidRow(
         store.title,
         'update() needs the key and an object with the changed fields, or a function that returns the whole row',
       );
     }
-    // An optional input that is passed on must not reset its field to the default.
-    const fields = Object.entries(given).filter(([, value]) => value !== undefined);
+    const names = Object.keys(given);
+    const values = Object.values(given);
     const before = this.#existing(key);
     if (shown !== undefined && !areEqual(shown.bytes, before.bytes)) {
       throw invalidRow(store.title, 'the function of update() has written to the same row; return that change instead');
     }
-    const merged = replaces ? {} : { ...before.row };
-    for (const [name, value] of fields) {
-      setProperty(merged, name, value);
+    const merged = replaces ? {} : before.layout.make(before.values);
+    for (let i = 0; i < names.length; i++) {
+      // An optional input that is passed on must not reset its field to the default.
+      if (values[i] !== undefined) {
+        setProperty(merged, names[i]!, values[i]);
+      }
     }
     const change = store.prepare(before, merged, this.#access.rules);
-    const dropped = fields.find(([name]) => !Object.hasOwn(change.after!.row, name));
-    if (dropped !== undefined) {
-      throw invalidRow(store.title, `its schema has no field '${dropped[0]}'`);
+    const { row } = change.after!;
+    for (let i = 0; i < names.length; i++) {
+      if (values[i] !== undefined && !isOwn(row, names[i]!)) {
+        throw invalidRow(store.title, `its schema has no field '${names[i]}'`);
+      }
     }
     this.#access.apply(change);
-    return change.after!.row;
+    return Object.freeze(row);
   }
 
   delete(key: unknown): boolean {
@@ -177,8 +182,13 @@ export class TableView extends IndexView {
   #read(given: unknown, readsRow: boolean): Key {
     const { primary } = this.#store;
     this.#access.check();
-    const key = this.#store.encodeKey(primary, valuesOf(this.#store, primary, given));
-    this.#access.onRead({ index: primary, low: key, high: `${key}\0` }, readsRow);
+    const key =
+      primary.fields.length === 1 && !Array.isArray(given)
+        ? this.#store.extendKey('', primary.fields[0]!, given)
+        : this.#store.encodeKey(primary, valuesOf(this.#store, primary, given));
+    if (!this.#access.ignoresReads) {
+      this.#access.onRead({ index: primary, low: key, high: `${key}\0` }, readsRow);
+    }
     return key;
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { encodeJoined, encodePairInto } from '../../../src/kit/encoding/mod.ts';
+import { encodeListHead, encodePairInto } from '../../../src/kit/encoding/mod.ts';
 import { runWithin } from '../../../src/threads/interruptible.ts';
 
 /** Returns where in its buffer an encoding begins, and the length of that buffer. */
@@ -30,6 +30,6 @@ it('The memory for a long result is released after its encoding was interrupted'
   }
   assert(buffer().length > 15_000_000);
   // The results of the next calls are sent.
-  assert.deepEqual(encodeJoined(Uint8Array.of(1, 2), 2), Uint8Array.of(0x82, 1, 2));
+  assert.deepEqual(encodeListHead(2), Uint8Array.of(0x82));
   assert.deepEqual(buffer(), { start: 0, length: 4096 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { decode } from '../../../src/kit/encoding/mod.ts';
+
 import { KeptOutcomes } from '../../../src/kit/host/machine/kept-outcomes.ts';
 import { OutcomeList } from '../../../src/kit/host/machine/outcome-list.ts';
 
@@ -46,7 +46,7 @@ describe('the outcomes of calls in one message', () => {
     list.removeFrom(1);
     list.add(long);
     assert.deepEqual([...list], [short, long]);
-    assert.deepEqual(decode(list.encoded(0, 0)), []);
+    assert.equal(list.joined(0, 0).length, 0);
     assert.equal(list.hashOfLast(7), OutcomeList.of(long).hashOfLast(7));
     assert.notEqual(list.hashOfLast(7), OutcomeList.of(short).hashOfLast(7));
   });

@@ -10,7 +10,7 @@ import {
   TopicMessagesEncoder,
 } from '../../codecs/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { encode, encodeList, type ServiceFacts, timelineOf, type UpgradeFacts } from '../../encoding/mod.ts';
+import { encode, encodeList, putList, type ServiceFacts, timelineOf, type UpgradeFacts } from '../../encoding/mod.ts';
 import type { Answers } from '../machine/answers.ts';
 import { shortened } from '../machine/outcome-encoding.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
@@ -207,10 +207,10 @@ export class Egress implements Answers<ClientSession> {
     end: number,
     to: ClientSession,
   ): boolean {
-    const payload = outcomes.encoded(start, end);
-    this.#reserve(payload.length);
-    results.wrapAndApplyHeader(this.#buffer, 0, header).clientId(clientId).firstSequence(sequence).putPayload(payload);
-    const sent = this.#send(results.limit, to);
+    const joined = outcomes.joined(start, end);
+    this.#reserve(joined.length);
+    results.wrapAndApplyHeader(this.#buffer, 0, header).clientId(clientId).firstSequence(sequence);
+    const sent = this.#send(putList(results, end - start, [joined]), to);
     if (sent !== 'too long') {
       return sent;
     }

@@ -1,4 +1,4 @@
-import { type CallRemark, encode, encodeJoined, hashOfBytes, OutcomeCode } from '../../encoding/mod.ts';
+import { type CallRemark, encode, hashOfBytes, OutcomeCode } from '../../encoding/mod.ts';
 
 /** The usual maximum length of an outcome, used for the initial capacity of a list. */
 const USUAL_LENGTH = 32;
@@ -100,9 +100,9 @@ export class OutcomeList implements Iterable<Uint8Array> {
     return hashOfBytes(this.#bytes, this.#startOf(last), this.#ends[last]!, hash);
   }
 
-  /** Encodes the outcomes from `start` (inclusive) to `end` (exclusive) as an array. */
-  encoded(start: number, end: number): Uint8Array {
-    return encodeJoined(this.#bytes.subarray(this.#startOf(start), this.#startOf(end)), end - start);
+  /** Returns a view of the outcomes from `start` (inclusive) to `end` (exclusive). */
+  joined(start: number, end: number): Uint8Array {
+    return this.#bytes.subarray(this.#startOf(start), this.#startOf(end));
   }
 
   *[Symbol.iterator](): Generator<Uint8Array> {

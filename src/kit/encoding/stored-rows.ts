@@ -1,0 +1,58 @@
+import { ARRAY, BYTES, MAP, TAG, TEXT } from './format.ts';
+import type { Layout } from './layout.ts';
+
+/** For shorter arrays, the bookkeeping costs more than it saves. */
+export const MIN_STORED_ROWS = 4;
+
+/** A frozen row, and where `encodeFields` has written its values. */
+export interface StoredRow {
+  readonly row: Readonly<Record<string, unknown>>;
+  readonly layout: Layout;
+  readonly bytes: Uint8Array;
+  readonly start: number;
+}
+
+interface Origin {
+  readonly rows: readonly (StoredRow | undefined)[];
+  readonly table: { readonly revision: number };
+  readonly revision: number;
+}
+
+const origins = new WeakMap<object, Origin>();
+
+/** Lets the encoder copy the bytes of the rows that are still at their place in an array, until the table changes. */
+export function noteStoredRows(array: object, rows: Origin['rows'], table: Origin['table']): void {
+  origins.set(array, { rows, table, revision: table.revision });
+}
+
+export function storedRowsOf(array: object): Origin['rows'] | undefined {
+  const origin = origins.get(array);
+  return origin?.revision === origin?.table.revision ? origin?.rows : undefined;
+}
+
+/**
+ * Returns the end of a valid item. It is `~end` if the item has bytes or a tag, because a handler can change a decoded date, Map,
+ * Set or byte array.
+ */
+export function endOfFrozen(bytes: Uint8Array, start: number): number {
+  let at = start;
+  let isFrozen = true;
+  for (let items = 1; items > 0; items--) {
+    const head = bytes[at++]!;
+    const major = head & 0xe0;
+    let count = head & 0x1f;
+    if (count >= 24) {
+      const end = at + (1 << (count - 24));
+      // Only a number has more than two bytes here, and its value is not needed.
+      count = count === 24 ? bytes[at]! : (bytes[at]! << 8) | bytes[at + 1]!;
+      at = end;
+    }
+    if (major === TEXT || major === BYTES) {
+      at += count;
+    } else {
+      items += major === ARRAY ? count : major === MAP ? 2 * count : major === TAG ? 1 : 0;
+    }
+    isFrozen &&= major !== BYTES && major !== TAG;
+  }
+  return isFrozen ? at : ~at;
+}
