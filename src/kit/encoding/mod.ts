@@ -77,7 +77,7 @@ export { shortLivedCopy } from './short-lived.ts';
 export { areEqual, difference, show } from './show.ts';
 export { decodeSkipMessage, encodeSkipMessage, isPlace, type SkipMessage } from './skip-messages.ts';
 export { parseSlotKey, type SlotKey, slotKey } from './slot-key.ts';
-export { MIN_STORED_ROWS, noteStoredRows, type StoredRow } from './stored-rows.ts';
+export { forgetStoredRows, MIN_STORED_ROWS, noteStoredRows, type StoredRow } from './stored-rows.ts';
 export { unorderedHashOf } from './unordered-hash.ts';
 export {
   checkUser,

@@ -1,4 +1,3 @@
-import type { SbeBuffer } from '../../sbe/mod.ts';
 import { encodeListHead } from './encode.ts';
 
 const LENGTH_OF_LENGTH = 4;
@@ -10,7 +9,7 @@ const LENGTH_OF_LENGTH = 4;
  * @returns the end of the message
  */
 export function putList(
-  message: { readonly buffer: SbeBuffer; readonly limit: number },
+  message: { readonly buffer: { readonly u8: Uint8Array; readonly view: DataView }; readonly limit: number },
   count: number,
   parts: readonly Uint8Array[],
 ): number {

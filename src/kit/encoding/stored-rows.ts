@@ -3,6 +3,7 @@ import type { Layout } from './layout.ts';
 
 /** For shorter arrays, the bookkeeping costs more than it saves. */
 export const MIN_STORED_ROWS = 4;
+const MAX_ARRAYS = 4;
 
 /** A frozen row, and where `encodeFields` has written its values. */
 export interface StoredRow {
@@ -13,21 +14,33 @@ export interface StoredRow {
 }
 
 interface Origin {
+  readonly array: object;
   readonly rows: readonly (StoredRow | undefined)[];
   readonly table: { readonly revision: number };
   readonly revision: number;
 }
 
-const origins = new WeakMap<object, Origin>();
+/** The latest arrays of the running query. A WeakMap would keep their rows through a garbage collection. */
+let origins: Origin[] = [];
 
 /** Lets the encoder copy the bytes of the rows that are still at their place in an array, until the table changes. */
 export function noteStoredRows(array: object, rows: Origin['rows'], table: Origin['table']): void {
-  origins.set(array, { rows, table, revision: table.revision });
+  origins = [...origins.slice(1 - MAX_ARRAYS), { array, rows, table, revision: table.revision }];
+}
+
+export function forgetStoredRows(): void {
+  if (origins.length > 0) {
+    origins = [];
+  }
 }
 
 export function storedRowsOf(array: object): Origin['rows'] | undefined {
-  const origin = origins.get(array);
-  return origin?.revision === origin?.table.revision ? origin?.rows : undefined;
+  for (const origin of origins) {
+    if (origin.array === array && origin.revision === origin.table.revision) {
+      return origin.rows;
+    }
+  }
+  return undefined;
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   emptyCopy,
   explained,
   fillCopy,
+  forgetStoredRows,
   hashOf,
   hasRule,
   isOwn,
@@ -522,6 +523,7 @@ export class Transaction {
     this.unappliedWrites = 0;
     this.notedRowsLength = 0;
     this.kept.limit();
+    forgetStoredRows();
   }
 
   private amongFew(stored: object): TrackedNode | undefined {
