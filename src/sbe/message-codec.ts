@@ -18,12 +18,14 @@ export interface MessageProblem {
   readonly text: string;
 }
 
-/** The names of messages never begin with a small letter, so they cannot clash with the other two properties. */
+/** The names of messages never begin with a small letter, so they cannot clash with the other properties. */
 type Handlers<Received, Result> = { readonly [Name in keyof Received]?: (message: Received[Name]) => Result } & {
   /** Called for every message that reaches no other handler. */
   readonly otherwise: (problem: MessageProblem) => Result;
   /** Reads the known fields of messages from a newer version of the schema, instead of refusing them. */
   readonly acceptNewer?: boolean;
+  /** Reads text as Java does: invalid bytes become U+FFFD, and the schema's range of characters is not checked. */
+  readonly acceptInvalidText?: boolean;
 };
 
 export interface MessageCodec<Sent, Received> {
@@ -71,6 +73,7 @@ export function messageCodec<Sent, Received>(layout: Layout): MessageCodec<Sent,
       checkCount('offset', offset, buffer.u8.length);
       checkCount('length', length, buffer.u8.length - offset);
       const reader = new MessageReader(buffer, offset, length, layout);
+      reader.acceptsInvalidText = handlers.acceptInvalidText === true;
       const read = decode(layout, byId, reader, handlers.acceptNewer === true);
       if ('reason' in read) {
         return handlers.otherwise(read);

@@ -32,6 +32,7 @@ export class Unreadable extends Error {
 export class MessageReader {
   /** The schema version of the sender. */
   version = 0;
+  acceptsInvalidText: boolean = false;
   readonly #buffer: SbeBuffer;
   readonly #littleEndian: boolean;
   readonly #rules: SbeRules | undefined;
@@ -112,7 +113,9 @@ export class MessageReader {
         );
       }
     }
-    checkBytes(this.#buffer.u8.subarray(start, start + length), data.range, this.#rules, path);
+    if (encoding === undefined || !this.acceptsInvalidText) {
+      checkBytes(this.#buffer.u8.subarray(start, start + length), data.range, this.#rules, path);
+    }
     // `slice` would not copy a Buffer of Node.js.
     return encoding === undefined
       ? new Uint8Array(this.#buffer.u8.subarray(start, start + length))
@@ -138,7 +141,7 @@ export class MessageReader {
       case 'text': {
         this.#checkInBlock(at + type.length, path);
         const text = this.#text(at, type.length, true, type.encoding, path);
-        if (type.range !== undefined) {
+        if (type.range !== undefined && !this.acceptsInvalidText) {
           checkBytes(encodeText(text, type.encoding), type.range, this.#rules, path);
         }
         return text;
@@ -192,7 +195,11 @@ export class MessageReader {
   #text(at: number, length: number, isFixed: boolean, encoding: CharacterEncoding, path: string): string {
     const text = getText(this.#buffer, at, length, isFixed, encoding);
     const differs = (byte: number, i: number): boolean => i >= length || byte !== this.#buffer.u8[at + i];
-    if (text.includes('\ufffd') && (encoding === 'US-ASCII' || encodeText(text, encoding).some(differs))) {
+    if (
+      !this.acceptsInvalidText &&
+      text.includes('\ufffd') &&
+      (encoding === 'US-ASCII' || encodeText(text, encoding).some(differs))
+    ) {
       throw new Unreadable('invalid-value', `${path} is not valid ${encoding}`);
     }
     return text;

@@ -71,6 +71,8 @@ describe('generated encode and dispatch', () => {
     assert.match(dispatch(bytes.with(4, 9), READ), /^unknown-schema: /);
     assert.match(dispatch(bytes.with(6, 9), READ), /^newer-version: Car has schema version 9/);
     assert.match(dispatch(bytes.with(-1, 200), READ), /^invalid-value: Car.keyCode is not valid US-ASCII$/);
+    const asJava = { ...READ, acceptInvalidText: true, Car: ({ keyCode }: { keyCode: string }) => keyCode };
+    assert.match(dispatch(bytes.with(-1, 200), asJava), /^[ -~]*\ufffd$/);
     assert.match(dispatch(bytes, { otherwise: READ.otherwise }), /^unhandled: /);
     for (const at of bytes.keys()) {
       dispatch(bytes.with(at, 255), { Car: (car: unknown) => encode('Car', car), otherwise: same });
