@@ -10,11 +10,17 @@ export interface ConnectClusterOptions
     Pick<ClusterClientOptions, 'onMessage' | 'maxQueuedMessages'> {
   /** How long to wait for a leader, when connecting and during a failover; '15s' by default. */
   readonly giveUpAfter?: Duration;
+  /** The `aeron.cluster.ingress.stream.id` of the members; 101 by default. */
+  readonly ingressStreamId?: number;
+  /** The stream on which this client gets its replies; 102 by default. */
+  readonly egressStreamId?: number;
 }
 
 const OPTIONS: Readonly<Record<keyof ConnectClusterOptions, true>> = {
   ...SESSION_OPTIONS,
   giveUpAfter: true,
+  ingressStreamId: true,
+  egressStreamId: true,
   onMessage: true,
   maxQueuedMessages: true,
 };
@@ -30,7 +36,13 @@ const OPTIONS: Readonly<Record<keyof ConnectClusterOptions, true>> = {
  */
 export async function connectCluster(options: ConnectClusterOptions): Promise<ClusterClient> {
   checkNames('connectCluster', options, OPTIONS);
-  const { onMessage, maxQueuedMessages, signal = new AbortController().signal } = options;
+  const {
+    onMessage,
+    maxQueuedMessages,
+    ingressStreamId,
+    egressStreamId,
+    signal = new AbortController().signal,
+  } = options;
   const { clock } = options.platform ?? defaultPlatform();
   const giveUpAfterMs = Math.max(1, durationMs(options.giveUpAfter ?? '15s'));
   const newLeaderTimeoutNs = giveUpAfterMs * MILLISECOND_NS;
@@ -38,7 +50,13 @@ export async function connectCluster(options: ConnectClusterOptions): Promise<Cl
   const deadlineNs = clock.nanoTime() + newLeaderTimeoutNs;
   for (;;) {
     try {
-      const client = await opener.open(signal, { onMessage, maxQueuedMessages, newLeaderTimeoutNs });
+      const client = await opener.open(signal, {
+        onMessage,
+        maxQueuedMessages,
+        newLeaderTimeoutNs,
+        ingressStreamId,
+        egressStreamId,
+      });
       const released = client.closed.then(opener.close);
       const closeSession = client.close.bind(client);
       client.close = () => closeSession().then(() => released);

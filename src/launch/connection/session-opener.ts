@@ -126,7 +126,7 @@ function explained(error: ConnectTimeoutError, members: readonly string[], addre
           'a version of aeron-ts with response channels, and the option nat must not be false; or use socketClient with a gateway'
       : `no member answers at ${members.join(', ')}. ${refused}Check that a majority of the members is running, that all have the same ` +
           'list of members, and that this machine can reach them over UDP. If these members were removed, list one that is left. ' +
-          'Members are also silent if the option credentials (AERON_CREDENTIALS) is missing here, or does not match theirs, ' +
+          'Members are also silent if they have another ingressStreamId, if the option credentials (AERON_CREDENTIALS) is missing here, or does not match theirs, ' +
           'and while a handler blocks them or they lack CPU time, which their logs and `aeron doctor` on a member show',
     { cause: error },
   );
