@@ -89,7 +89,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
   'replay/worker': { imports: REPLAY_TOOL, access: 'node' },
-  'replay/determinism': { imports: [...REPLAY_TOOL, 'kit/codecs'] },
+  'replay/determinism': { imports: [...REPLAY_TOOL, 'archive/server', 'client', 'cluster/codecs', 'kit/codecs'] },
   observe: {
     imports: [
       'platform',

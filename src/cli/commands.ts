@@ -566,7 +566,11 @@ export const COMMANDS: readonly Command[] = [
     names: ['verify-determinism'],
     group: 'cluster',
     words: '[-Dname=value ...] <member-dir> ...',
-    flags: { service: modulePath('the module whose default export is the service') },
+    flags: {
+      service: modulePath('the module whose default export is the service'),
+      egress: list('compares the replies with the egress that these archives have recorded', 'dir,...'),
+      schema: text('shows messages as the fields of this SBE schema', 'schema.xml'),
+    },
     summary:
       'replays the logs of stopped members, and finds the first message after which the service behaves differently',
     example: 'verify-determinism --service build/service.js node0 node1',

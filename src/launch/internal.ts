@@ -6,11 +6,17 @@ import { nativePlatform } from '../platform/native/internal.ts';
 export { requireNode } from '../platform/native/internal.ts';
 export type { ReplayReport } from '../replay/determinism/mod.ts';
 export {
+  checkMemberSnapshot,
+  checkOwnSnapshots,
+  type DetailedReport,
   type Difference,
   endOf,
   foreignSnapshots,
+  MAX_RESTORED_LENGTH,
   ReplayComparison,
+  type RestoreDifference,
   replayInProcess,
+  restorePositions,
 } from '../replay/determinism/mod.ts';
 export { ServiceCopy } from '../replay/worker/mod.ts';
 export type { ServiceModule } from '../threads/mod.ts';

@@ -9,10 +9,17 @@ import {
   SECOND_NS,
 } from '../agrona/internal.ts';
 import { type FragmentHandler, type Image, ImageFragmentAssembler } from '../client/internal.ts';
-import { ClusterRole, type GivenServiceOptions, loadContainerState, ServiceReplay } from '../cluster/service/mod.ts';
+import {
+  type Cluster,
+  ClusterRole,
+  type ContainerState,
+  type GivenServiceOptions,
+  loadContainerState,
+  ServiceReplay,
+} from '../cluster/service/mod.ts';
 import type { Platform } from '../platform/mod.ts';
 import { MemberFiles } from './member-files.ts';
-import { MemoryStream } from './memory-stream.ts';
+import { imageOf, MemoryStream } from './memory-stream.ts';
 import { RecordedStream } from './recorded-stream.ts';
 
 /** The term lengths for messages of the copy that are discarded, and for those that are watched: the default of IPC. */
@@ -23,12 +30,23 @@ const FRAGMENT_LIMIT = 100;
 const RETRY_NS = 1_000_000;
 const PATIENCE_NS = 10 * SECOND_NS;
 
+/** A service between two entries of its log. */
+export interface SavedService {
+  readonly container: ContainerState;
+  /** What the service has written to a snapshot. */
+  readonly messages: readonly Uint8Array[];
+}
+
 /** Watches a replay. The service then has the role of the leader, so that it sends its answers, and its errors are only reported. */
 export interface ReplayHooks {
   /** Called before `step` applies a frame. Padding has no content. */
   onFrame(content: Uint8Array | undefined): void;
-  /** Receives each message that the service sends. */
+  /** Receives each timer and message that the service sends to the cluster. */
   readonly onOutput: FragmentHandler;
+  /** Receives each message to a client, with its session header. */
+  readonly onReply: FragmentHandler;
+  /** The copy starts from this, instead of from a snapshot of the member. */
+  readonly from?: SavedService | undefined;
   /** Called where the log asks for a snapshot. */
   onSnapshot(logPosition: number): void;
 }
@@ -61,8 +79,10 @@ export class LogCopy {
     this.#platform = platform;
     this.#hooks = hooks;
     const { publication: outbox, drain } = newOutbox(hooks?.onOutput);
+    const egress = hooks && newOutbox(hooks.onReply);
     const idle = () => {
       drain();
+      egress?.drain();
       this.#whileWaiting();
     };
     const errorHandler = (error: unknown) =>
@@ -71,6 +91,7 @@ export class LogCopy {
     this.#replay = new ServiceReplay(service, platform, {
       role: hooks ? ClusterRole.LEADER : ClusterRole.FOLLOWER,
       outbox,
+      egress: egress?.publication,
       clusterDir,
       platform,
       idleStrategy: this.#idleStrategy,
@@ -81,12 +102,14 @@ export class LogCopy {
     const snapshot = member
       .snapshotsOf(service.serviceId ?? 0)
       .findLast(({ logPosition }) => logPosition <= maxPosition);
-    if (snapshot === undefined) {
+    if (hooks?.from !== undefined) {
+      this.#replay.start(imageOf(hooks.from.messages), hooks.from.container);
+    } else if (snapshot === undefined) {
       this.#replay.start(undefined, { logPosition: 0, leadershipTermId: NULL_VALUE, timestamp: 0n });
     } else {
       this.#read(member, snapshot.recordingId, (image) => this.#replay.start(image, snapshot));
     }
-    const position = snapshot?.logPosition ?? 0;
+    const position = (hooks?.from?.container ?? snapshot)?.logPosition ?? 0;
     this.#log = hooks
       ? new RecordedStream(member, member.logRecordingId, position, errorHandler)
       : new RecordedStream(member, member.logRecordingId, position, rethrowingErrorHandler, position);
@@ -114,6 +137,14 @@ export class LogCopy {
         this.#platform.park(RETRY_NS);
       }
     }
+  }
+
+  get cluster(): Cluster {
+    return this.#replay.cluster;
+  }
+
+  get containerState(): ContainerState {
+    return this.#replay.containerState;
   }
 
   /** The position up to which the copy has applied the log. */

@@ -67,7 +67,8 @@ function withoutPurged(entries: readonly Entry[], catalog: Catalog): Entry[] {
   return entries.filter((entry) => !(isValidSnapshot(entry) && positions.has(entry.logPosition)));
 }
 
-function directoryWith(platform: Platform, directory: string, fileName: string): string {
+/** Returns the directory, or the one in it, that has a file. @throws AeronError CONFIGURATION */
+export function directoryWith(platform: Platform, directory: string, fileName: string): string {
   const { files } = platform;
   const path = absolutePath(platform, directory);
   const below = files.stat(path)?.kind === 'directory' ? files.list(path).map((name) => `${path}/${name}`) : [];

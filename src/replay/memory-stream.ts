@@ -1,8 +1,9 @@
-import { AtomicBuffer, MIB } from '../agrona/internal.ts';
+import { AtomicBuffer, KIB, MIB, rethrowingErrorHandler } from '../agrona/internal.ts';
 import { ExclusivePublication, Image } from '../client/internal.ts';
 import { DataHeaderFlyweight, LogBufferDescriptor, LogBuffers } from '../protocol/internal.ts';
 
 const PAGE_SIZE = 4096;
+const MAX_FRAME_OVERHEAD = 64;
 const LIMIT_OFFSET = 0;
 const POSITION_OFFSET = 128;
 /**
@@ -81,6 +82,22 @@ export class MemoryStream {
   end(): void {
     LogBufferDescriptor.putEndOfStreamPosition(this.#log.metaData, this.publication.position);
   }
+}
+
+/** Returns an image that delivers these messages, and then ends. */
+export function imageOf(messages: readonly Uint8Array[]): Image {
+  // A message may take an eighth of a term. All fit into one term, so no offer fails.
+  const longest = messages.reduce((max, { length }) => Math.max(max, length), 0);
+  const needed = messages.reduce((sum, { length }) => sum + 1.1 * length + MAX_FRAME_OVERHEAD, 8 * longest);
+  const termLength = Math.max(64 * KIB, 2 ** Math.ceil(Math.log2(needed)));
+  const stream = new MemoryStream({ termLength, initialTermId: 0, streamId: 1, position: 0 }, rethrowingErrorHandler);
+  const buffer = AtomicBuffer.allocate(longest);
+  for (const message of messages) {
+    buffer.u8.set(message);
+    stream.publication.offer(buffer, 0, message.length);
+  }
+  stream.end();
+  return stream.image;
 }
 
 function createLog({ termLength, initialTermId, streamId, position }: MemoryStreamOptions): LogBuffers {

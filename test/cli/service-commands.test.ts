@@ -181,6 +181,10 @@ describe('aeron verify-determinism', () => {
   const replayOf = (directory: string) =>
     `${directory}: 2 frames of the log, from position 0 to 192, and 1 later snapshots`;
 
+  const SAME_STATE = "same: the state and the member's snapshots, up to position 96, but not after it";
+  const NO_REPLIES = "not compared: the replies with the member's. Record its egress, and add --egress <archive dir>";
+  const NO_RESTORE = 'not compared: the service after it has loaded a snapshot, because';
+
   /** The member 'foreign' has taken another snapshot than its replay. */
   async function verify(context: TestContext, directories: string, difference?: object) {
     const shell = new Shell(context);
@@ -188,10 +192,13 @@ describe('aeron verify-determinism', () => {
     const replay = (directory: string) => ({
       startPosition: 0,
       positions: [96, 192],
+      applied: [],
+      lastState: [],
+      lastRecordedState: [],
       states: [{ logPosition: 96, checksum: 1 }],
       recordedStates: [{ logPosition: 96, checksum: directory === 'foreign' ? 2 : 1 }],
     });
-    shell.replace(ReplayComparison.prototype, { replay, difference: () => difference });
+    shell.replace(ReplayComparison.prototype, { run: replay, difference: () => difference });
     const [code, out] = await shell.run(`verify-determinism --service ~/a.mjs ${directories}`);
     return [code, ...out.trim().split('\n')];
   }
@@ -201,7 +208,11 @@ describe('aeron verify-determinism', () => {
       0,
       replayOf('a'),
       'same: first replay and second replay',
+      SAME_STATE,
+      NO_REPLIES,
+      `${NO_RESTORE} it has no onTakeSnapshot`,
       replayOf('b'),
+      SAME_STATE,
       'same: a and b',
     ]);
   });
@@ -235,6 +246,9 @@ describe('aeron verify-determinism', () => {
       "  sent, second replay: ''",
       '  state, first replay: bytes 01 1f',
       `  state, second replay: '${'x'.repeat(200)}'`,
+      SAME_STATE,
+      NO_REPLIES,
+      `${NO_RESTORE} two replays differ`,
     ]);
   });
 

@@ -49,7 +49,10 @@ describe('aeron verify-determinism', () => {
     const service = join(ROOT, 'build/samples/basic-auction/service-module.js');
     const verify = stage.aeron(['verify-determinism', '--service', service, dirname(member.aeronDirectory)]);
     assert.equal(await verify.exit(), 0, verify.output);
-    assert.match(verify.output, /from position 0 to \d+, and 1 later snapshots\nsame: first replay and second replay/);
+    assert.match(
+      verify.output,
+      /from position 0 to \d+, and 1 later snapshots\nsame: first replay and second replay\nsame: the state/,
+    );
     const history = stage.aeron(['history', '--messages', dirname(member.aeronDirectory)]);
     assert.equal(await history.exit(), 0, history.output);
     assert.equal(history.output.match(/ session \d+ {2}message Bytes\(/g)?.length, 4, history.output);

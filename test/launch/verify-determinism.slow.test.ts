@@ -70,7 +70,11 @@ describe('aeron verify-determinism', () => {
     const { status, output } = verify(SERVICE, good.home);
     assert.match(
       output,
-      /frames of the log, from position 0 to \d+, and 1 later snapshots\nsame: first replay and second replay\n$/,
+      /frames of the log, from position 0 to \d+, and 1 later snapshots\nsame: first replay and second replay\n/,
+    );
+    assert.match(
+      output,
+      /^same: the state .*\nnot compared: the replies .*\nsame: .*its own snapshot.*\nsame: .*member's snapshot.*\n$/m,
     );
     assert.equal(status, 0);
   });
@@ -109,9 +113,15 @@ describe('aeron verify-determinism', () => {
       delete process.env['AERON_CLUSTER_SERVICE_DETERMINISM_GUARD'];
     }
     const { status, output } = verify(fileURLToPath(module), `${dir}/ledger-0`);
-    assert.match(output, /same: first replay and second replay\n$/);
+    assert.match(output, /same: first replay and second replay\n/);
     assert.equal(status, 0);
     rmSync(dir, { recursive: true });
+  });
+
+  it('fails if the given egress has no replies, instead of comparing nothing', () => {
+    const { status, output } = verify(SERVICE, '--egress', good.home, good.home);
+    assert.match(output, /^not compared: the replies, because --egress has none/m);
+    assert.equal(status, 1);
   });
 
   it('reports in one line that it cannot load the service', () => {

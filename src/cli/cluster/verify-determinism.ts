@@ -1,131 +1,257 @@
-import { AtomicBuffer, printable } from '../../agrona/internal.ts';
-import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
+import { MIB, printable } from '../../agrona/internal.ts';
 import { SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
+import { areEqual } from '../../kit/encoding/mod.ts';
 import {
+  checkMemberSnapshot,
+  checkOwnSnapshots,
+  type DetailedReport,
   type Difference,
   endOf,
   foreignSnapshots,
+  MAX_RESTORED_LENGTH,
   ReplayComparison,
   type ReplayReport,
+  type RestoreDifference,
+  restorePositions,
 } from '../../launch/internal.ts';
 import { serviceOf } from '../../operations/internal.ts';
+import type { Schema } from '../../sbe/mod.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { requiredService } from '../flags.ts';
 import { announceStoredCode } from '../output/stored-code.ts';
 import { readProperties } from '../read-properties.ts';
-import { callsIn, stateDifference } from './describe-kit.ts';
-
-const MAX_SHOWN_BYTES = 200;
+import { withSchema } from '../schema-file.ts';
+import { stateDifference } from './describe-kit.ts';
+import { messageText } from './message-text.ts';
 
 type Names = readonly [string, string];
+type Messages = readonly Uint8Array[];
 
 /**
- * `aeron verify-determinism --service module.js [-Dname=value ...] <member-dir> ...`: replays the log of a member to the service
- * twice, and those of other members once, and reports the first message after which the service behaved differently.
+ * `aeron verify-determinism --service module.js [-Dname=value ...] <member-dir> ...`: replays the log of a member to the service,
+ * and compares it with itself, with other members, and with the recorded snapshots and replies. It also says what it could not compare.
  */
-export async function verifyDeterminism(line: CommandLine<{ service: string }>): Promise<number> {
+export async function verifyDeterminism(
+  line: CommandLine<{ service: string; egress: string[]; schema: string }>,
+): Promise<number> {
   const serviceModule = requiredService(line.flags);
   const [first, ...others] = line.words;
   if (first === undefined) {
     throw new UsageError('needs <member-dir>, the directory that has those of the archive and the cluster of a member');
   }
+  const { egress, schema: schemaPath } = line.flags;
+  const schema = schemaPath === undefined ? undefined : withSchema(schemaPath, (parsed) => parsed);
   const known = await readProperties('the service', { ...line, words: [] }, [SERVICE_OPTIONS]);
   line.words.forEach(announceStoredCode);
-  const comparison = new ReplayComparison(await serviceOf(serviceModule), known);
-  const [report, again] = await Promise.all([comparison.replay(first), comparison.replay(first)]);
-  let isSame = describeReplay(first, report);
-  const compare = async (names: Names, directories: Names, reports: readonly [ReplayReport, ReplayReport]) => {
-    const difference = await comparison.difference(directories, reports);
-    if (difference === undefined) {
-      console.log(`same: ${names.join(' and ')}`);
-    } else {
-      isSame = false;
-      describe(difference, names);
-    }
-  };
-  await compare(['first replay', 'second replay'], [first, first], [report, again]);
+  const service = await serviceOf(serviceModule);
+  const comparison = new ReplayComparison(service, known);
+  const checks = new Checks(comparison, schema);
+  const [report, again] = await Promise.all([comparison.run(first, { egress }), comparison.replay(first)]);
+  describeReplay(first, report);
+  const isRepeatable = await checks.replays(['first replay', 'second replay'], [first, first], [report, again]);
+  const hasSameSnapshots = await checks.snapshots(first, report);
+  // The kit writes the snapshots, and its members compare their results themselves.
+  if (service.serviceArguments === undefined) {
+    await checks.replies(first, report);
+    await checks.restores(first, report, isRepeatable, hasSameSnapshots);
+  }
   for (const other of others) {
     const replayed = await comparison.replay(other);
-    isSame = describeReplay(other, replayed) && isSame;
-    await compare([first, other], [first, other], [report, replayed]);
+    describeReplay(other, replayed);
+    await checks.snapshots(other, replayed);
+    await checks.replays([first, other], [first, other], [report, replayed]);
   }
-  return isSame ? 0 : 1;
+  if (checks.isSame && !checks.hasEvidence) {
+    console.log(
+      'WARNING: nothing was compared with what the member did, so a service with other results would pass too.',
+    );
+  }
+  return checks.isSame ? 0 : 1;
 }
 
-/** Prints the result of a replay. Returns whether the member's snapshots match those that the service writes in the replay. */
-function describeReplay(directory: string, report: ReplayReport): boolean {
+function describeReplay(directory: string, report: ReplayReport): void {
   const { positions, startPosition, recordedStates } = report;
   console.log(
     `${directory}: ${positions.length} frames of the log, from position ${startPosition} to ${endOf(report)}, and ` +
       `${recordedStates.length} later snapshots`,
   );
-  const foreign = foreignSnapshots(report);
-  for (const { logPosition } of foreign) {
-    console.log(
-      `DIFFERENT: the snapshot that this member took at position ${logPosition} is not what the service writes there in ` +
-        'a replay. The member had another state, or another version of the service.',
-    );
-  }
-  return foreign.length === 0;
 }
 
-function describe({ what, logPosition, replays }: Difference, names: Names): void {
-  const [a, b] = replays;
-  if (what === 'log') {
-    console.log(
-      `DIFFERENT: the logs themselves, up to position ${logPosition}. The end of a log that no quorum had may differ; the ` +
-        'member replaces it when it starts.',
-    );
-    return;
+/** Each check prints a line that begins with `same`, `DIFFERENT` or `not compared`. */
+class Checks {
+  isSame: boolean = true;
+  /** Whether the service was compared with anything but itself. */
+  hasEvidence: boolean = false;
+  readonly #comparison: ReplayComparison;
+  readonly #schema: Schema | undefined;
+
+  constructor(comparison: ReplayComparison, schema: Schema | undefined) {
+    this.#comparison = comparison;
+    this.#schema = schema;
   }
-  console.log(`DIFFERENT: ${what} after the message that ends at position ${logPosition} of the log`);
-  console.log(`  message: ${textOf(a.lastInput)}`);
-  const ofKit = stateDifference(a.lastState, b.lastState);
-  if (ofKit !== undefined) {
-    console.log(`  state, ${names[0]}: ${ofKit}`);
-    console.log(`  state, ${names[1]}: ${stateDifference(b.lastState, a.lastState)}`);
+
+  async replays(names: Names, directories: Names, reports: readonly [ReplayReport, ReplayReport]): Promise<boolean> {
+    const difference = await this.#comparison.difference(directories, reports);
+    if (difference === undefined) {
+      console.log(`same: ${names.join(' and ')}`);
+    } else if (difference.what === 'log') {
+      this.#differs(
+        `the logs themselves, up to position ${difference.logPosition}. The end of a log that no quorum had may differ; the ` +
+          'member replaces it when it starts.',
+      );
+    } else {
+      this.#differs(`${difference.what} after the message that ends at position ${difference.logPosition} of the log`);
+      this.#describe(difference.replays, names);
+    }
+    return difference === undefined;
   }
-  const parts = [
-    ['sent', ({ lastOutputs }: ReplayReport) => lastOutputs],
-    ['state', ({ lastState }: ReplayReport) => (ofKit === undefined ? lastState : [])],
-  ] as const;
-  for (const [title, messagesOf] of parts) {
-    const [ours, theirs] = [messagesOf(a), messagesOf(b)];
-    const index = Array.from({ length: Math.max(ours.length, theirs.length) }).findIndex(
-      (_, i) => textOf(ours[i]) !== textOf(theirs[i]),
-    );
-    if (index >= 0) {
-      console.log(`  ${title}, ${names[0]}: ${textOf(ours[index])}`);
-      console.log(`  ${title}, ${names[1]}: ${textOf(theirs[index])}`);
+
+  async snapshots(directory: string, report: ReplayReport): Promise<boolean> {
+    const foreign = foreignSnapshots(report);
+    for (const { logPosition } of foreign) {
+      this.#differs(
+        `the snapshot that this member took at position ${logPosition} is not what the service writes there in ` +
+          'a replay. The member had another state, or another version of the service.',
+      );
+      if (logPosition === foreign[0]!.logPosition) {
+        const { lastRecordedState, lastState } = await this.#comparison.run(directory, { endPosition: logPosition });
+        this.#describeStates(['the member', 'the service'], lastRecordedState, lastState);
+      }
+    }
+    const last = report.recordedStates.at(-1)?.logPosition;
+    this.hasEvidence ||= last !== undefined;
+    if (last === undefined) {
+      console.log(
+        "not compared: the state with the member's, because it has no later snapshot. Take one with `aeron cluster-tool " +
+          '<cluster dir> snapshot`, and run this again',
+      );
+    } else if (foreign.length === 0) {
+      const rest = last < endOf(report) ? ', but not after it' : '';
+      console.log(`same: the state and the member's snapshots, up to position ${last}${rest}`);
+    }
+    return foreign.length === 0;
+  }
+
+  async replies(directory: string, { replies }: DetailedReport): Promise<void> {
+    if (replies === undefined) {
+      console.log("not compared: the replies with the member's. Record its egress, and add --egress <archive dir>");
+      return;
+    }
+    const { sameCount, unrecordedCount, outsideCount, difference } = replies;
+    this.hasEvidence = true;
+    if (difference !== undefined) {
+      const { recorded, replayed } = difference;
+      const place = replayed === undefined ? '' : `, after the message that ends at position ${replayed.logPosition}`;
+      this.#differs(`a reply to session ${recorded.sessionId} at cluster time ${recorded.timestamp}${place}`);
+      if (replayed !== undefined) {
+        console.log(
+          `  message: ${this.#text((await this.#comparison.replay(directory, replayed.logPosition)).lastInput)}`,
+        );
+      }
+      this.#describeMessages('sent', ['the member', 'the service'], [recorded.bytes], replayed ? [replayed.bytes] : []);
+    } else if (sameCount === 0) {
+      this.isSame = false;
+      console.log(
+        `not compared: the replies, because --egress has none to the sessions of this log, and ${outsideCount} from another time. ` +
+          'Record the egress channel and stream of a client while it is served, and use a log that includes that time',
+      );
+    } else {
+      console.log(`same: ${sameCount} replies and those in the recorded egress`);
+      if (unrecordedCount + outsideCount > 0) {
+        console.log(
+          `not compared: ${unrecordedCount} replies that were not recorded, and ${outsideCount} outside this log`,
+        );
+      }
     }
   }
-}
 
-/** Formats the content of a message: as calls, as text, or in hexadecimal if there are non-printable characters. */
-function textOf(message: Uint8Array | undefined): string {
-  if (message === undefined) {
-    return 'nothing';
+  async restores(
+    directory: string,
+    report: DetailedReport,
+    isRepeatable: boolean,
+    hasSameSnapshots: boolean,
+  ): Promise<void> {
+    const { length } = restorePositions(report);
+    const obstacle = !isRepeatable
+      ? 'two replays differ'
+      : !report.takesSnapshots
+        ? 'it has no onTakeSnapshot'
+        : length === 0 && `the log is empty, or the snapshot has more than ${MAX_RESTORED_LENGTH / MIB} MiB`;
+    if (obstacle) {
+      console.log(`not compared: the service after it has loaded a snapshot, because ${obstacle}`);
+      return;
+    }
+    const replay = this.#comparison.run.bind(this.#comparison, directory);
+    this.#describeRestore('its own snapshot', `${length} positions`, await checkOwnSnapshots(replay, report));
+    const last = report.recordedStates.at(-1)?.logPosition;
+    if (last !== undefined && hasSameSnapshots) {
+      this.#describeRestore(
+        "the member's snapshot",
+        `position ${last}`,
+        await checkMemberSnapshot(replay, report, last),
+      );
+    }
   }
-  const whole = withoutHeader(message);
-  const calls = callsIn(whole);
-  if (calls !== undefined) {
-    return calls;
-  }
-  const content = whole.subarray(0, MAX_SHOWN_BYTES);
-  const text = new TextDecoder().decode(content);
-  return printable(text) === text
-    ? `'${text}'`
-    : content.reduce((hex, byte) => `${hex} ${byte.toString(16).padStart(2, '0')}`, 'bytes');
-}
 
-function withoutHeader(message: Uint8Array): Uint8Array {
-  const headerLength = MessageHeaderDecoder.ENCODED_LENGTH + SessionMessageHeaderDecoder.BLOCK_LENGTH;
-  if (message.length < headerLength) {
-    return message;
+  #describeRestore(snapshot: string, places: string, difference: RestoreDifference | undefined): void {
+    if (difference === undefined) {
+      console.log(`same: the service, and one that has loaded ${snapshot} at ${places}`);
+      return;
+    }
+    const { restoredAt, logPosition, what, replays } = difference;
+    if (typeof replays === 'string') {
+      this.#differs(`the service fails with ${snapshot} of position ${restoredAt}: ${printable(replays)}`);
+      return;
+    }
+    this.#differs(
+      `${what} at position ${logPosition}, after the service has loaded ${snapshot}, last at position ${restoredAt}. Write every ` +
+        'field in onTakeSnapshot, and read it in onStart.',
+    );
+    const names = ['running', 'restored'] as const;
+    if (what === 'answers') {
+      this.#describe(replays, names);
+    } else {
+      this.#describeStates(names, replays[0].lastState, replays[1].lastState);
+    }
   }
-  const header = new MessageHeaderDecoder().wrap(AtomicBuffer.copyOf(message), 0);
-  const isSessionMessage =
-    header.schemaId() === SessionMessageHeaderDecoder.SCHEMA_ID &&
-    header.templateId() === SessionMessageHeaderDecoder.TEMPLATE_ID;
-  return isSessionMessage ? message.subarray(headerLength) : message;
+
+  #differs(text: string): void {
+    this.isSame = false;
+    console.log(`DIFFERENT: ${text}`);
+  }
+
+  #describe([a, b]: Difference['replays'], names: Names): void {
+    console.log(`  message: ${this.#text(a.lastInput)}`);
+    this.#describeMessages('sent', names, a.lastOutputs, b.lastOutputs);
+    this.#describeStates(names, a.lastState, b.lastState);
+  }
+
+  #describeStates(names: Names, a: Messages, b: Messages): void {
+    const ofKit = stateDifference(a, b);
+    if (ofKit === undefined) {
+      this.#describeMessages('state', names, a, b);
+    } else {
+      console.log(`  state, ${names[0]}: ${ofKit}`);
+      console.log(`  state, ${names[1]}: ${stateDifference(b, a)}`);
+    }
+  }
+
+  /** Prints the first messages that differ. */
+  #describeMessages(title: string, names: Names, a: Messages, b: Messages): void {
+    const index = (a.length > b.length ? a : b).findIndex((_, i) => !(a[i] && b[i] && areEqual(a[i], b[i])));
+    if (index < 0) {
+      return;
+    }
+    const [ours, theirs] = [a[index], b[index]];
+    console.log(`  ${title}, ${names[0]}: ${this.#text(ours)}`);
+    console.log(`  ${title}, ${names[1]}: ${this.#text(theirs)}`);
+    if (ours && theirs && this.#text(ours) === this.#text(theirs)) {
+      const offset = (ours.length > theirs.length ? ours : theirs).findIndex((_, i) => ours[i] !== theirs[i]);
+      console.log(`  The first difference is at byte ${offset}, which may be stale or beyond what is shown.`);
+    }
+  }
+
+  #text(message: Uint8Array | undefined): string {
+    return messageText(message, this.#schema);
+  }
 }

@@ -44,6 +44,10 @@ export class SessionHeader {
     this.encoder.wrapAndApplyHeader(this.buffer, 0, new MessageHeaderEncoder());
   }
 
+  get leadershipTermId(): number {
+    return this.buffer.getInt64(MessageHeaderEncoder.ENCODED_LENGTH);
+  }
+
   set leadershipTermId(leadershipTermId: number) {
     this.encoder.leadershipTermId(leadershipTermId);
   }

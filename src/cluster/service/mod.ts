@@ -61,7 +61,13 @@ export { reportUnhealthy } from './report-unhealthy.ts';
 export { restWhen } from './rest-when.ts';
 export { queueReply, sendReply } from './send-reply.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';
-export { loadContainerState, type ReplayStart, type ReplaySurroundings, ServiceReplay } from './service-replay.ts';
+export {
+  type ContainerState,
+  loadContainerState,
+  type ReplayStart,
+  type ReplaySurroundings,
+  ServiceReplay,
+} from './service-replay.ts';
 export { readSnapshot, writeSnapshot } from './snapshots/snapshot-messages.ts';
 export type { CopiedState, WriteState } from './state/copied-state.ts';
 export type { ResultComparison } from './state/entry-sums.ts';

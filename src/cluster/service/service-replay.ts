@@ -10,6 +10,7 @@ import type { Aeron, ExclusivePublication, Image, Publication } from '../../clie
 import { installGuard } from '../../platform/guard/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { ClusterRole, timeUnitOf } from '../protocol/mod.ts';
+import type { Cluster } from './api/cluster.ts';
 import type { ClusteredService } from './api/clustered-service.ts';
 import { type GivenServiceOptions, SERVICE_OPTIONS } from './api/container-options.ts';
 import { ConsensusModuleProxy } from './consensus-module/consensus-module-proxy.ts';
@@ -18,7 +19,7 @@ import { BoundedLogAdapter } from './log/bounded-log-adapter.ts';
 import { ServiceLogHandler } from './log/service-log-handler.ts';
 import { withSbeRules } from './replay/cluster-sbe-rules.ts';
 import { ServiceSnapshotLoader } from './snapshots/service-snapshot-loader.ts';
-import { ContainerClientSession } from './state/container-client-session.ts';
+import { ContainerClientSession, type SessionParameters } from './state/container-client-session.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
 
 /** The environment of a service in a replay. It replaces the media driver and the consensus module. */
@@ -27,6 +28,8 @@ export interface ReplaySurroundings {
   readonly role?: ClusterRole;
   /** Receives everything that the service sends: answers, timers, messages to the cluster. */
   readonly outbox: Publication;
+  /** Receives the answers instead. */
+  readonly egress?: Publication | undefined;
   /** That of the member whose log it is. */
   readonly clusterDir?: string;
   readonly platform: Platform;
@@ -41,6 +44,12 @@ export interface ReplayStart {
   readonly logPosition: number;
   readonly leadershipTermId: number;
   readonly timestamp: bigint;
+}
+
+/** What the container of a service knows between two entries. */
+export interface ContainerState extends ReplayStart {
+  readonly timeUnit: ServiceCluster['timeUnit'];
+  readonly sessions: readonly (SessionParameters & { readonly isClosing: boolean })[];
 }
 
 /** Runs a service on a recorded log, without any other component. */
@@ -73,20 +82,49 @@ export class ServiceReplay {
     this.#adapter = new BoundedLogAdapter(handler, 1);
   }
 
-  /** Starts the service, from a snapshot if there is one. @throws AeronError INVALID_SNAPSHOT; what the service throws */
-  start(snapshotImage: Image | undefined, { logPosition, leadershipTermId, timestamp }: ReplayStart): void {
+  /** The cluster as the service sees it. */
+  get cluster(): Cluster {
+    return this.#cluster;
+  }
+
+  get containerState(): ContainerState {
+    const { logPosition, time, timeUnit, sessionHeader, sessions } = this.#cluster;
+    return {
+      logPosition,
+      leadershipTermId: sessionHeader.leadershipTermId,
+      timestamp: time,
+      timeUnit,
+      sessions: sessions.list.map(({ id, responseStreamId, responseChannel, encodedPrincipal, isClosing }) => ({
+        id,
+        responseStreamId,
+        responseChannel,
+        encodedPrincipal,
+        isClosing,
+      })),
+    };
+  }
+
+  /**
+   * Starts the service, from a snapshot if there is one. With a `ContainerState`, that has only the messages of the service.
+   * @throws AeronError INVALID_SNAPSHOT; what the service throws
+   */
+  start(snapshotImage: Image | undefined, from: ReplayStart | ContainerState): void {
     const cluster = this.#cluster;
-    cluster.logPosition = logPosition;
-    cluster.time = timestamp;
-    cluster.sessionHeader.leadershipTermId = leadershipTermId;
-    if (snapshotImage !== undefined) {
-      const loader = loadContainerState(snapshotImage, cluster.idleStrategy, (parameters) => {
-        const session = new ContainerClientSession(parameters, cluster);
-        session.connect(cluster.aeron, () => {});
-        session.isConnectSettled(cluster.aeron, () => {});
-        cluster.sessions.add(session);
-      });
-      cluster.timeUnit = timeUnitOf(loader.timeUnit);
+    const addSession = (parameters: SessionParameters & { readonly isClosing?: boolean }): void => {
+      const session = new ContainerClientSession(parameters, cluster);
+      session.isClosing = parameters.isClosing ?? false;
+      session.connect(cluster.aeron, () => {});
+      session.isConnectSettled(cluster.aeron, () => {});
+      cluster.sessions.add(session);
+    };
+    cluster.logPosition = from.logPosition;
+    cluster.time = from.timestamp;
+    cluster.sessionHeader.leadershipTermId = from.leadershipTermId;
+    if ('sessions' in from) {
+      from.sessions.forEach(addSession);
+      cluster.timeUnit = from.timeUnit;
+    } else if (snapshotImage !== undefined) {
+      cluster.timeUnit = timeUnitOf(loadContainerState(snapshotImage, cluster.idleStrategy, addSession).timeUnit);
     }
     cluster.during('onStart', () => this.#service.onStart?.(cluster, snapshotImage));
   }
@@ -131,13 +169,13 @@ export function loadContainerState(
   return loader;
 }
 
-/** Returns an Aeron client whose publications all lead to the outbox. */
-function clientOf({ outbox, platform, errorHandler }: ReplaySurroundings): Aeron {
+/** Returns an Aeron client whose publications all lead to the egress. */
+function clientOf({ outbox, egress = outbox, platform, errorHandler }: ReplaySurroundings): Aeron {
   const known: Record<string | symbol, unknown> = {
     isClosed: false,
     context: { platform, errorHandler },
     asyncAddPublication: () => 0,
-    getPublication: () => outbox,
+    getPublication: () => egress,
     asyncRemovePublication: () => {},
   };
   return new Proxy(known, {

@@ -60,6 +60,12 @@ export function* messagesOf(source: Source, options: MessageOptions = {}): Gener
   warnings.forEach((warning) => void options.onWarning?.(warning));
 }
 
+/** Formats a message as `Name { field: value }`; undefined if it does not fit the schema. */
+export function sbeText(schema: Schema, bytes: Uint8Array): string | undefined {
+  const { name, content } = describe(bytes, schema, (value) => showValue(new Values([]), value, MAX_TEXT_LENGTH));
+  return name && `${name} ${content.text}`;
+}
+
 function entriesBetween(log: MemberLog, start: number, end: number): Array<readonly [Moment, Uint8Array]> {
   const entries: Array<readonly [Moment, Uint8Array]> = [];
   try {

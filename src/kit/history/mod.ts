@@ -31,7 +31,7 @@
 export { moduleOf, releaseIn } from './code.ts';
 export { callAt, historyOf, openState, readTable, type StateView, type Watch, whatIf } from './history.ts';
 export { countCalls } from './kit-messages.ts';
-export { type MessageOptions, messagesOf } from './messages.ts';
+export { type MessageOptions, messagesOf, sbeText } from './messages.ts';
 export { parsePath } from './path.ts';
 export type * from './results.ts';
 export { StoredReleases } from './stored-releases.ts';

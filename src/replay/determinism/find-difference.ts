@@ -1,5 +1,5 @@
 import { type Properties, type ServiceModule, TaskProcess, withLocation } from '../../threads/mod.ts';
-import type { ReplayReport, ReplayRequest, StateAt } from './replay-member.ts';
+import type { DetailedReport, ReplayReport, ReplayRequest, StateAt } from './replay-member.ts';
 import type { ReplayTasks } from './replay-tasks.ts';
 
 /**
@@ -10,7 +10,7 @@ export function replayInProcess(
   request: ReplayRequest,
   properties: Properties,
   signal?: AbortSignal,
-): Promise<ReplayReport> {
+): Promise<DetailedReport> {
   const located = { ...request, service: withLocation(request.service) };
   const tasks = new TaskProcess<ReplayTasks>('replay-tasks.js', import.meta.url);
   signal?.addEventListener('abort', () => void tasks.close(signal.reason));
@@ -41,8 +41,12 @@ export class ReplayComparison {
    * @throws as `replayMember`
    */
   replay(directory: string, endPosition?: number): Promise<ReplayReport> {
-    const request = { service: this.#service, directory, ...(endPosition !== undefined && { endPosition }) };
-    return replayInProcess(request, this.#properties);
+    return this.run(directory, endPosition === undefined ? {} : { endPosition });
+  }
+
+  /** @throws as `replayMember` */
+  run(directory: string, options: Omit<ReplayRequest, 'service' | 'directory'>): Promise<DetailedReport> {
+    return replayInProcess({ ...options, service: this.#service, directory }, this.#properties);
   }
 
   /**
@@ -123,7 +127,10 @@ function stateAt(logPosition: number, { states }: ReplayReport): StateAt | undef
 }
 
 /** Compares the part of the log that both replays have read. */
-function firstDifference(a: ReplayReport, b: ReplayReport): Pick<Difference, 'logPosition' | 'what'> | undefined {
+export function firstDifference(
+  a: ReplayReport,
+  b: ReplayReport,
+): Pick<Difference, 'logPosition' | 'what'> | undefined {
   const start = Math.max(a.startPosition, b.startPosition);
   const [i, j] = [a, b].map(({ positions }) => positions.findIndex((position) => position > start)) as [number, number];
   const length = i < 0 || j < 0 ? 0 : Math.min(a.positions.length - i, b.positions.length - j);

@@ -3,7 +3,8 @@ import { type GivenServiceOptions, SERVICE_OPTIONS } from '../../cluster/service
 import { MessageHeaderDecoder, SnapshotPageDecoder } from '../../kit/codecs/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { loadService, type ServiceModule } from '../../threads/mod.ts';
-import { LogCopy, MemberFiles } from '../mod.ts';
+import { LogCopy, MemberFiles, type SavedService } from '../mod.ts';
+import { ReplyComparison, type ReplyReport } from './recorded-replies.ts';
 
 const MAX_KEPT_LENGTH = 64 * 1024;
 const MAX_KEPT_PAGES_LENGTH = 32 * 1024 * 1024;
@@ -16,6 +17,16 @@ export interface ReplayRequest {
   readonly startPosition?: number;
   /** The log position at which to stop; by default the end of the log. */
   readonly endPosition?: number;
+  /** Begins with the `saved` of another replay instead. */
+  readonly from?: SavedState;
+  readonly savesState?: boolean;
+  /** Archives with recordings of the egress, for `DetailedReport.replies`. */
+  readonly egress?: readonly string[] | undefined;
+}
+
+interface SavedState extends SavedService {
+  /** See `DetailedReport.stateSum`. */
+  readonly sum: number;
 }
 
 /** The state of the service at a log position, as a checksum of its snapshot. */
@@ -45,12 +56,29 @@ export interface ReplayReport {
   readonly lastState: readonly Uint8Array[];
 }
 
+/** Also has what is needed to compare a service with the member, and with one that has loaded a snapshot. */
+export interface DetailedReport extends ReplayReport {
+  /** The positions at which an entry for the service ends. */
+  readonly applied: readonly number[];
+  /** Like `lastState`, for the member's last snapshot in the replayed log. */
+  readonly lastRecordedState: readonly Uint8Array[];
+  readonly takesSnapshots: boolean;
+  /** The length of the final snapshot, in bytes. */
+  readonly stateLength: number;
+  /** A checksum of it that ignores the order of the messages, because loading a collection may change that. */
+  readonly stateSum: number;
+  /** With `from`: the same for a snapshot right after the start. */
+  readonly loadedSum: number | undefined;
+  readonly saved: SavedState | undefined;
+  readonly replies: ReplyReport | undefined;
+}
+
 /**
  * Replays the log of a member to a service, from the beginning, or from the oldest snapshot if the archive no
  * longer has the beginning.
  * @throws AeronError when the files are damaged, or the service does not start
  */
-export async function replayMember(platform: Platform, request: ReplayRequest): Promise<ReplayReport> {
+export async function replayMember(platform: Platform, request: ReplayRequest): Promise<DetailedReport> {
   const service = await loadService(request.service);
   using member = new MemberFiles(platform, request.directory);
   try {
@@ -86,8 +114,15 @@ class StateDigest extends Digest {
   readonly #header = new MessageHeaderDecoder();
   readonly #page = new SnapshotPageDecoder();
   #pagesLength = 0;
+  length: number = 0;
+  sum: number = 0;
+  /** If set, it gets all messages. */
+  all: Uint8Array[] | undefined = undefined;
 
   readonly onMessage = (buffer: AtomicBuffer, offset: number, length: number): void => {
+    this.length += length;
+    this.sum = (this.sum + crc32c().compute(buffer, offset, length, length)) | 0;
+    this.all?.push(buffer.copyBytes(offset, length));
     const isPage =
       length >= MessageHeaderDecoder.ENCODED_LENGTH && this.#page.wrapAndApplyHeader(buffer, offset, this.#header);
     if (!isPage && this.#pagesLength === 0) {
@@ -106,57 +141,85 @@ function replay(
   member: MemberFiles,
   service: GivenServiceOptions & { readonly serviceId: number },
   request: ReplayRequest,
-): ReplayReport {
+): DetailedReport {
   const snapshots = member.snapshotsOf(service.serviceId);
   const earliest = member.catalog.startPosition(member.logRecordingId) === 0 ? 0 : snapshots[0]?.logPosition;
-  const { startPosition = earliest ?? 0, endPosition = Infinity } = request;
-  const [positions, inputs, outputs]: [number[], number[], number[]] = [[], [], []];
+  const { from, egress, endPosition = Infinity } = request;
+  const startPosition = from?.container.logPosition ?? request.startPosition ?? earliest ?? 0;
+  const [positions, applied, inputs, outputs]: [number[], number[], number[], number[]] = [[], [], [], []];
   const states: StateAt[] = [];
+  const replies = egress && new ReplyComparison();
   let output = new Digest();
+  let input: Uint8Array | undefined;
   let lastInput: Uint8Array = new Uint8Array();
-  // Errors thrown by the service are part of its behaviour, and are compared as well.
+  // Errors thrown by the service are part of its behaviour, and are compared as well. The advice comes once per process.
   const onError = (error: unknown) => {
-    const text = AtomicBuffer.ofString(String(error));
-    output.add(text, 0, text.capacity);
+    if (!AeronError.hasCode(error, 'SERVICE_SILENT')) {
+      const text = AtomicBuffer.ofString(String(error));
+      output.add(text, 0, text.capacity);
+    }
   };
-  const onSnapshot = (logPosition: number) => {
-    const digest = new StateDigest();
+  const takeState = (all?: Uint8Array[]): StateDigest => {
+    const digest = Object.assign(new StateDigest(), { all });
     copy.writeState(digest.onMessage);
-    states.push({ logPosition, checksum: digest.checksum });
-    return digest.kept;
+    return digest;
   };
   const copy: LogCopy = new LogCopy(platform, member, service, onError, startPosition, {
+    from,
     onFrame(content) {
+      input = content;
       lastInput = content ?? lastInput;
       output = new Digest();
     },
     onOutput: (buffer, offset, length) => output.add(buffer, offset, length),
-    onSnapshot,
+    onReply(buffer, offset, length) {
+      output.add(buffer, offset, length);
+      replies?.add(copy.cluster.logPosition, buffer, offset, length);
+    },
+    onSnapshot: (logPosition) => void states.push({ logPosition, checksum: takeState().checksum }),
   });
   try {
+    const { cluster } = copy;
+    const startTime = cluster.time;
+    const loadedSum = from && takeState().sum;
     while (copy.position < endPosition && copy.step()) {
       positions.push(copy.position);
-      inputs.push(crc32c().compute(AtomicBuffer.copyOf(lastInput), 0, lastInput.length));
+      inputs.push(input === undefined ? 0 : crc32c().compute(AtomicBuffer.copyOf(input), 0, input.length));
       outputs.push(output.checksum);
+      if (cluster.logPosition === copy.position) {
+        applied.push(copy.position);
+      }
+      replies?.noteStreams(cluster.clientSessions);
     }
-    const lastState = onSnapshot(copy.position);
+    const state = takeState(request.savesState ? [] : undefined);
+    states.push({ logPosition: copy.position, checksum: state.checksum });
+    let lastRecordedState: readonly Uint8Array[] = [];
     const recordedStates = snapshots
       .filter(({ logPosition }) => logPosition > startPosition && logPosition <= copy.position)
       .map(({ recordingId, logPosition }) => {
         const digest = new StateDigest();
         copy.readState(member, recordingId, digest.onMessage);
+        lastRecordedState = digest.kept;
         return { logPosition, checksum: digest.checksum };
       });
     return {
       startPosition,
       positions,
+      applied,
       inputs,
       outputs,
       states,
       recordedStates,
       lastInput,
       lastOutputs: output.kept,
-      lastState,
+      lastState: state.kept,
+      lastRecordedState,
+      takesSnapshots: service.clusteredService?.onTakeSnapshot !== undefined,
+      stateLength: state.length,
+      stateSum: state.sum,
+      loadedSum,
+      saved: state.all && { container: copy.containerState, messages: state.all, sum: state.sum },
+      replies: replies?.compare(platform, egress!, [startTime, cluster.time]),
     };
   } finally {
     copy.close();

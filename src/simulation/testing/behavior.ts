@@ -1,4 +1,4 @@
-import { mismatch, showBytes } from './show-bytes.ts';
+import { mismatch, type Show } from './show-bytes.ts';
 
 /** Something that a service has sent, requested or written to a snapshot. */
 export interface Output {
@@ -25,6 +25,11 @@ export class Behavior {
   hasLocalReplies = false;
   /** Whether the instance has ever asked for its role or its member id, or is told the role. */
   knowsRole = false;
+  readonly show: Show;
+
+  constructor(show: Show) {
+    this.show = show;
+  }
 }
 
 /** Describes the first difference in two lines, one for each name. Returns undefined if there is none. */
@@ -36,8 +41,8 @@ export function findDifference(
 ): string | undefined {
   return (
     findReplyDifference(names, a, b, mayOmitReplies) ??
-    findRequestDifference(names, a.requests, b.requests) ??
-    findStateDifference(names, a.state, b.state)
+    findRequestDifference(names, a.requests, b.requests, a.show) ??
+    findStateDifference(names, a.state, b.state, a.show)
   );
 }
 
@@ -52,7 +57,7 @@ export function findReplyDifference(
     a.hasLocalReplies ||
     b.hasLocalReplies ||
     (mayOmitReplies && (isPartOf(a.replies, b.replies) || isPartOf(b.replies, a.replies)));
-  return skipsReplies ? undefined : compare(names, a.replies, b.replies, 'sends no such reply');
+  return skipsReplies ? undefined : compare(names, a.replies, b.replies, 'sends no such reply', a.show);
 }
 
 /** Like `findDifference`, for timers and messages to the cluster. */
@@ -60,8 +65,9 @@ export function findRequestDifference(
   names: readonly [string, string],
   a: readonly Output[],
   b: readonly Output[],
+  show: Show,
 ): string | undefined {
-  return compare(names, a, b, 'does not');
+  return compare(names, a, b, 'does not', show);
 }
 
 /** Returns the requests without the content of the messages. */
@@ -74,11 +80,12 @@ export function findStateDifference(
   names: readonly [string, string],
   a: readonly Uint8Array[],
   b: readonly Uint8Array[],
+  show: Show,
 ): string | undefined {
   if (a.length === b.length && a.every((bytes, index) => mismatch(bytes, b[index]!) < 0)) {
     return undefined;
   }
-  return compare(names, surplus(a, b), surplus(b, a), 'has no such message in its snapshot');
+  return compare(names, surplus(a, b), surplus(b, a), 'has no such message in its snapshot', show);
 }
 
 function surplus(messages: readonly Uint8Array[], others: readonly Uint8Array[]): Output[] {
@@ -100,6 +107,7 @@ function compare(
   a: readonly Output[],
   b: readonly Output[],
   absent: string,
+  showBytes: Show,
 ): string | undefined {
   const index = (a.length > b.length ? a : b).findIndex((_, each) => !isSame(a[each], b[each]));
   if (index < 0) {

@@ -14,7 +14,8 @@ import { CheckedService, type Checks } from './checked-service.ts';
 import { MemberCode } from './member-code.ts';
 import { MemorySnapshots } from './memory-snapshots.ts';
 import { type ClusterUnderTest, hit } from './schedule.ts';
-import { type CheckOptions, checkInteger, type ServiceSource } from './test-options.ts';
+import { type Show, showWith } from './show-bytes.ts';
+import { type CheckOptions, checkInteger, type ServiceSource, wrongValue } from './test-options.ts';
 import { WorldRunner } from './world-runner.ts';
 
 export const CLIENTS_ADDRESS = '10.0.1.1';
@@ -36,6 +37,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   readonly serviceLog: TestLog;
   readonly runner: WorldRunner;
   readonly story: Story;
+  readonly show: Show;
   readonly code: MemberCode<Service>;
   readonly cluster: SimulatedCluster;
   readonly clientDriver: SimulatedMediaDriver;
@@ -58,6 +60,14 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
     this.serviceLog = serviceLog;
     const { members = 3, checkSnapshots = true, determinismGuard = true, invariant = () => true } = options;
     checkInteger('members', members, 1, MAX_MEMBERS);
+    if (options.schema !== undefined && typeof options.schema.dispatch !== 'function') {
+      throw wrongValue(
+        'schema',
+        "a generated module, as from import * as schema from './generated/messages.js'",
+        options.schema,
+      );
+    }
+    this.show = showWith(options.schema);
     this.code = new MemberCode(members, source, appVersion);
     this.world = new SimulatedWorld({ seed, startEpochMs: START_EPOCH_MS, links: { latencyNs: 200_000, loss } });
     this.runner = new WorldRunner(this.world);
@@ -66,6 +76,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
       log: this.log,
       snapshots: checkSnapshots ? new MemorySnapshots() : undefined,
       determinismGuard,
+      show: this.show,
       invariant,
       isAlone: members === 1,
       snapshotWriters: [],

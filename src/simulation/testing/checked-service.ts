@@ -10,15 +10,16 @@ import {
   type NewLeadershipTerm,
 } from '../../cluster/service/mod.ts';
 import { lastRefusal } from '../../platform/guard/mod.ts';
+import { imageOf } from '../../replay/mod.ts';
 import { InvariantError } from '../suite.ts';
 import type { AppliedLog } from './applied-log.ts';
 import { type Behavior, findDifference, findStateDifference } from './behavior.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';
 import { checkKeptState } from './kept-state.ts';
 import type { Code } from './member-code.ts';
-import { imageOf, type MemorySnapshots } from './memory-snapshots.ts';
+import type { MemorySnapshots } from './memory-snapshots.ts';
 import { checkFollower, type Entry } from './results.ts';
-import { showBytes } from './show-bytes.ts';
+import type { Show } from './show-bytes.ts';
 
 /** What the members of a test share. */
 export interface Checks<Service> {
@@ -26,6 +27,7 @@ export interface Checks<Service> {
   /** Undefined if snapshots are not checked. */
   readonly snapshots: MemorySnapshots | undefined;
   readonly determinismGuard: boolean;
+  readonly show: Show;
   /** Whether the cluster has one member, and so no follower to compare with. */
   readonly isAlone: boolean;
   /** By member id: the code that has written its latest snapshot. */
@@ -119,7 +121,7 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
     header: Header,
   ): void {
     const bytes = buffer.copyBytes(offset, length);
-    const text = `message ${showBytes(bytes)} of ${session === undefined ? 'the service' : `session ${session.id}`}`;
+    const text = `message ${this.#checks.show(bytes)} of ${session === undefined ? 'the service' : `session ${session.id}`}`;
     this.#apply({ text, message: { sessionId: session?.id, bytes } }, (instance) => {
       // The running service may have written its reply over the message.
       const [source, start] = instance === this.#running ? [buffer, offset] : [AtomicBuffer.copyOf(bytes), 0];
@@ -190,7 +192,7 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
     }
     if (this.#checks.snapshots !== undefined) {
       const entries = this.#checks.log.entries.filter(({ position }) => position <= this.#cluster.logPosition);
-      checkKeptState(entries, writer, this.#code, (state) => {
+      checkKeptState(entries, writer, this.#code, this.#checks.show, (state) => {
         const copy = this.#instanceOf(this.#code.newService());
         const loaded = this.#step(copy, startFrom(state)).state;
         this.#call(copy, terminate);
@@ -244,7 +246,7 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
     this.#copy = copy;
     this.#state = state;
     const started = this.#step(copy, startFrom(state));
-    this.#checkCopy(findStateDifference(WITH_COPY, state, started.state));
+    this.#checkCopy(findStateDifference(WITH_COPY, state, started.state, this.#checks.show));
     const { role } = this.#cluster;
     if (role !== ClusterRole.FOLLOWER && this.service.onRoleChange !== undefined) {
       this.#checkRoleChange(state, this.#step(copy, ({ service }) => service.onRoleChange?.(role)).state);
@@ -267,7 +269,7 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
   }
 
   #checkRoleChange(before: readonly Uint8Array[], after: readonly Uint8Array[]): void {
-    const difference = findStateDifference(['before, the service', 'afterwards, it'], before, after);
+    const difference = findStateDifference(['before, the service', 'afterwards, it'], before, after, this.#checks.show);
     if (difference !== undefined) {
       throw new InvariantError(
         `onRoleChange changes the state of ${this.#name} at log position ${this.#cluster.logPosition}:\n${difference}\n` +
@@ -297,7 +299,7 @@ export class CheckedService<Service extends ClusteredService> implements Cluster
   #instanceOf(service: Service, isOtherFollower = false): Instance {
     return {
       service: this.#checks.determinismGuard ? guardedService(service) : service,
-      recorder: new ClusterRecorder(this.#cluster, isOtherFollower),
+      recorder: new ClusterRecorder(this.#cluster, this.#checks.show, isOtherFollower),
     };
   }
 

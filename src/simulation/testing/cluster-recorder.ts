@@ -10,6 +10,7 @@ import {
 } from '../../cluster/service/mod.ts';
 import { DataHeaderFlyweight } from '../../protocol/internal.ts';
 import { Behavior, type Output } from './behavior.ts';
+import type { Show } from './show-bytes.ts';
 
 type Sender = Pick<Cluster, 'offer' | 'offerVector' | 'tryClaim'>;
 
@@ -30,14 +31,17 @@ export class ClusterRecorder {
   readonly cluster: Cluster;
   readonly #real: Cluster;
   readonly #sessions = new WeakMap<ClientSession, ClientSession>();
-  #behavior = new Behavior();
+  readonly #show: Show;
+  #behavior: Behavior;
   #idleOffline: (() => void) | undefined;
   #retries = 0;
   #startNs = 0;
   #knowsRole = false;
 
   /** @param isOtherFollower whether the service is told that it runs on another member, which follows */
-  constructor(real: Cluster, isOtherFollower = false) {
+  constructor(real: Cluster, show: Show, isOtherFollower = false) {
+    this.#show = show;
+    this.#behavior = new Behavior(show);
     this.#real = real;
     const overrides: Partial<Cluster> = {
       ...this.#sender(real, { label: 'offers to the cluster' }),
@@ -81,7 +85,7 @@ export class ClusterRecorder {
    * @param idleOffline replaces the idle strategy. With it, every offer and request succeeds, and nothing is sent.
    */
   record(callback: () => void, idleOffline?: () => void): Behavior {
-    this.#behavior = new Behavior();
+    this.#behavior = new Behavior(this.#show);
     this.#idleOffline = idleOffline;
     this.#retries = 0;
     this.#startNs = this.#nowNs;
@@ -90,7 +94,7 @@ export class ClusterRecorder {
       this.#behavior.knowsRole = this.#knowsRole;
       return this.#behavior;
     } finally {
-      this.#behavior = new Behavior();
+      this.#behavior = new Behavior(this.#show);
       this.#idleOffline = undefined;
       this.#startNs = Infinity;
     }

@@ -2,6 +2,7 @@ import { InvariantError } from '../suite.ts';
 import type { AppliedEntry } from './applied-log.ts';
 import { findStateDifference } from './behavior.ts';
 import type { Code } from './member-code.ts';
+import type { Show } from './show-bytes.ts';
 
 type State = readonly Uint8Array[];
 
@@ -20,6 +21,7 @@ export function checkKeptState(
   entries: readonly AppliedEntry[],
   writer: Code,
   reader: Code,
+  show: Show,
   convert: (state: State) => State,
 ): void {
   let before: { readonly written: State; readonly loaded: State } | undefined;
@@ -30,8 +32,8 @@ export function checkKeptState(
     // Elections and messages of the service often note a version, which other code need not keep.
     if (before && after && (message?.sessionId ?? timerId) !== undefined) {
       const names = [`before, ${writer.name}`, 'afterwards, it'] as const;
-      const change = findStateDifference(names, before.written, after.written);
-      if (change !== undefined && findStateDifference(names, before.loaded, after.loaded) === undefined) {
+      const change = findStateDifference(names, before.written, after.written, show);
+      if (change !== undefined && findStateDifference(names, before.loaded, after.loaded, show) === undefined) {
         throw new InvariantError(
           `${reader.name} loses state from the snapshot of ${writer.name}. It loads the same state with and without the change ` +
             `at log position ${position}, ${text}:\n${change}\n` +

@@ -57,7 +57,7 @@ export function checkFollower(
   if (ofLeader.knowsRole && ofLeader.requests.length > ofFollower.requests.length) {
     throw divergence(
       entry,
-      findRequestDifference(names, ofLeader.requests, ofFollower.requests)!,
+      findRequestDifference(names, ofLeader.requests, ofFollower.requests, ofLeader.show)!,
       'Call cluster.offer, scheduleTimer and cancelTimer on every member, whatever its role. The log gets each message and timer ' +
         'once. If only the leader makes these calls, a failover loses them.',
     );
@@ -90,7 +90,7 @@ function checkOtherCode(entry: Entry, first: Result, result: Result): void {
     entry.termId === undefined ? behavior.requests : withoutContent(behavior.requests);
   const difference =
     findReplyDifference(names, first.behavior, result.behavior, mayOmitReplies) ??
-    findRequestDifference(names, requestsOf(first), requestsOf(result));
+    findRequestDifference(names, requestsOf(first), requestsOf(result), first.behavior.show);
   if (difference === undefined) {
     return;
   }

@@ -3,6 +3,37 @@ const MAX_HEX_BYTES = 48;
 const SBE_HEADER_LENGTH = 8;
 /** The bytes that are shown before a difference far into a message. */
 const CONTEXT_LENGTH = 16;
+const MAX_FIELDS_LENGTH = 600;
+
+export type MessageSchema = { dispatch(...given: never[]): unknown };
+/** Formats a message. A long one is cut so that `offset` is visible. */
+export type Show = (bytes: Uint8Array, offset?: number) => string;
+
+/** Shows the messages of a schema as `Name { field: value }`, and all others as `showBytes` does. */
+export function showWith(schema: MessageSchema | undefined): Show {
+  if (schema === undefined) {
+    return showBytes;
+  }
+  const known = { acceptNewer: true, acceptInvalidText: true, otherwise: (): undefined => undefined };
+  const handlers = new Proxy(known, {
+    get: (_, name: string) => Reflect.get(known, name) ?? ((values: unknown): string => `${name} ${showValue(values)}`),
+  });
+  return (bytes, offset) => {
+    const text = schema.dispatch(bytes as never, handlers as never) as string | undefined;
+    return text === undefined || text.length > MAX_FIELDS_LENGTH ? showBytes(bytes, offset) : text;
+  };
+}
+
+function showValue(value: unknown): string {
+  if (typeof value !== 'object' || value === null) {
+    return typeof value === 'string' ? JSON.stringify(value) : `${value}${typeof value === 'bigint' ? 'n' : ''}`;
+  }
+  if (value instanceof Uint8Array) {
+    return showBytes(value);
+  }
+  const fields = Object.entries(value).map(([name, each]) => `${name}: ${showValue(each)}`);
+  return Array.isArray(value) ? `[${value.map(showValue).join(', ')}]` : `{ ${fields.join(', ')} }`;
+}
 
 /** Returns the offset of the first byte that differs, or -1. */
 export function mismatch(a: Uint8Array, b: Uint8Array): number {
@@ -16,7 +47,7 @@ export function mismatch(a: Uint8Array, b: Uint8Array): number {
 }
 
 /** Formats a message as text if it is text, or else in hex. A long one is cut so that `offset` is visible. */
-export function showBytes(bytes: Uint8Array, offset = 0): string {
+function showBytes(bytes: Uint8Array, offset = 0): string {
   const decoder = new TextDecoder();
   const isText = !/[^\P{Cc}\t\r\n]|\ufffd/u.test(decoder.decode(bytes));
   const limit = isText ? MAX_TEXT_LENGTH : MAX_HEX_BYTES;

@@ -3,7 +3,7 @@ import { bytesOf, type MessageBytes } from '../../client/internal.ts';
 import { ClusterClient, type ClusterMessage, SessionState } from '../../cluster/client/mod.ts';
 import type { AppliedEntry } from './applied-log.ts';
 import { CHANNEL, type CheckedCluster, CLIENTS_ADDRESS } from './checked-cluster.ts';
-import { mismatch, showBytes } from './show-bytes.ts';
+import { mismatch } from './show-bytes.ts';
 
 /** A string is sent as UTF-8, and a buffer as a whole. */
 type TestMessage = string | MessageBytes;
@@ -143,7 +143,7 @@ export class SessionClient implements TestClient {
   }
 
   #receive(data: Uint8Array, timestamp: bigint): void {
-    this.#checked.story.tell(`${this.name} receives ${showBytes(data)}`);
+    this.#checked.story.tell(`${this.name} receives ${this.#checked.show(data)}`);
     this.#unread.push(
       Object.assign(AtomicBuffer.copyOf(data), { data, timestamp, text: new TextDecoder().decode(data) }),
     );
@@ -159,8 +159,8 @@ export class SessionClient implements TestClient {
   async #deliver(bytes: Uint8Array): Promise<Delivery> {
     const { log, story } = this.#checked;
     const session = await this.open();
-    const what = `message ${showBytes(bytes)}`;
-    story.tell(`${this.name} sends ${showBytes(bytes)}`);
+    const what = `message ${this.#checked.show(bytes)}`;
+    story.tell(`${this.name} sends ${this.#checked.show(bytes)}`);
     let next = log.entries.length;
     const sending = session.send(bytes).then(
       () => session.leadershipTermId,

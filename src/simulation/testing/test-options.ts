@@ -1,5 +1,6 @@
 import { AeronError } from '../../agrona/internal.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
+import type { MessageSchema } from './show-bytes.ts';
 
 /** The class of a service, or a function that returns a new instance each time. */
 export type ServiceSource<Service> = (new () => Service) | (() => Service);
@@ -17,6 +18,8 @@ export interface CheckOptions<Service> {
   readonly checkSnapshots?: boolean;
   /** Whether clocks, random numbers, files and the like fail the test in replicated callbacks; true by default. */
   readonly determinismGuard?: boolean;
+  /** The generated `messages.js` of an SBE schema, as from `import * as schema`. Failures then show fields instead of bytes. */
+  readonly schema?: MessageSchema;
 }
 
 /** @throws AeronError CONFIGURATION */
@@ -30,7 +33,11 @@ export function checkInteger(name: string, value: number, min: number, max = Inf
 /** The types that each option may have; none if it has a check of its own. */
 export type OptionTypes = Readonly<Record<string, readonly string[]>>;
 
-export const CHECK_OPTIONS: OptionTypes = { checkSnapshots: ['boolean'], determinismGuard: ['boolean'] };
+export const CHECK_OPTIONS: OptionTypes = {
+  checkSnapshots: ['boolean'],
+  determinismGuard: ['boolean'],
+  schema: ['object'],
+};
 
 /** @throws AeronError CONFIGURATION for an option of the wrong type, or one that is not `members`, `invariant` or in `others` */
 export function checkOptions(options: object, others: OptionTypes): void {
