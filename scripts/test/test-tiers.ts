@@ -57,6 +57,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'Persistent subscriptions': ['archive/persistent-subscription.slow'],
     SBE: ['sbe/own-project.slow'],
     'serveMember and verify-determinism': ['launch/serve-member.slow', 'launch/verify-determinism.slow'],
+    'Migration from Java': ['launch/foreign-data.slow', 'interop/migration'],
     Effects: ['kit/effects/served.slow'],
     'Live queries and WebSockets': ['kit/sockets/socket.slow', 'browser/react'],
     'HTTP gateway': ['kit/http/web-stacks.slow'],

@@ -17,6 +17,8 @@ const FILES = {
   'owner.json': 'root',
   /** Exists once a start has looked for the SBE rules of the version that ran here before. */
   'origin-checked': 'root',
+  /** Exists while the member must do nothing that keeps Java out of its cluster, or out of this directory. */
+  'java-compatible': 'root',
   /** The description of a backup. */
   'backup.json': 'root',
   /** The digests against which a replay is verified. */

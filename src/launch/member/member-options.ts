@@ -16,7 +16,10 @@ export interface MemberOptions extends ServiceLogOptions {
    * `aeron members a:9000 add 1 b:9000`. A member that has data ignores this, and follows the list of members in its log.
    */
   readonly join?: boolean;
-  /** The parent directory for the data of the service. Each member creates its own subdirectory, such as 'data/ledger-0'. */
+  /**
+   * The parent directory for the data of the service. Each member creates its own subdirectory, such as 'data/ledger-0'.
+   * `serveMember` also takes the directory of a Java member, and uses its data in place.
+   */
   readonly dir: string;
   /**
    * When a member acknowledges a message as stored. 1 (the default): after it has been written to disk, so that

@@ -1,6 +1,6 @@
 import { Wait } from '../../client/internal.ts';
 import { AeronError, type Platform, PlatformError, type SocketAddress, type UdpSocket } from '../../platform/mod.ts';
-import { type MemberAddress, PORTS_OF_MEMBER } from '../member-addresses.ts';
+import type { MemberAddress } from '../member-addresses.ts';
 
 /**
  * Binds the ports of a member, to check that they are free and that the address belongs to this machine. Returns a
@@ -11,7 +11,11 @@ export async function holdPorts(
   { host, port }: MemberAddress,
   member: number,
   platform: Platform,
+  endpoints: readonly string[],
 ): Promise<() => void> {
+  const ports = endpoints
+    .filter((each) => each.startsWith(`${host}:`))
+    .map((each) => Number(each.slice(host.length + 1)));
   const local = await addressOf(host, platform);
   const sockets: UdpSocket[] = [];
   const release = () => {
@@ -20,13 +24,13 @@ export async function holdPorts(
     }
   };
   try {
-    for (let offset = 0; offset < PORTS_OF_MEMBER; offset++) {
-      sockets.push(platform.network.openUdp({ bind: local.withPort(port + offset) }));
+    for (const each of ports) {
+      sockets.push(platform.network.openUdp({ bind: local.withPort(each) }));
     }
     return release;
   } catch (error) {
     release();
-    throw explained(error as PlatformError, `member ${member}, '${host}:${port}',`, port + sockets.length, local);
+    throw explained(error as PlatformError, `member ${member}, '${host}:${port}',`, ports[sockets.length]!, local);
   }
 }
 

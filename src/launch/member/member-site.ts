@@ -1,4 +1,4 @@
-import { AeronError, absolutePath, unlessRefused } from '../../agrona/internal.ts';
+import { AeronError, unlessRefused } from '../../agrona/internal.ts';
 import { MemberDirectory } from '../../cluster/files/mod.ts';
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
 import { CommonContext, possibleAeronDirectories } from '../../protocol/internal.ts';
@@ -15,10 +15,11 @@ import { AutoRepair } from './auto-repair.ts';
 import { recordEarlierRules } from './earlier-rules.ts';
 import { lacksFoundingPermit } from './founding-permit.ts';
 import { FullDisk } from './full-disk.ts';
+import { adoptData, findMemberDirectory } from './member-data.ts';
 import type { MemberOptions } from './member-options.ts';
 import { holdPorts } from './member-ports.ts';
 import { checkSecurity, checkUnsecuredStart, type SecurityNote } from './member-security.ts';
-import { type HostedService, productionOptions } from './production-options.ts';
+import { type HostedService, ownEndpoints, productionOptions } from './production-options.ts';
 import { chooseClusterMembers } from './restored-members.ts';
 import { endedBySignals, type MemberNode, type ServedMember } from './served-member.ts';
 import { checkMemberCount, checkMemory } from './storage-checks.ts';
@@ -75,19 +76,18 @@ export class MemberSite {
     this.#options = options;
     this.addresses = addresses;
     this.address = address;
-    const { clock, environment, files } = defaultPlatform();
+    const { clock, environment } = defaultPlatform();
     this.#log = { logger: options.logger, logFormat: options.logFormat, logLevel: options.logLevel, service };
     const warn = warnTo(newLog(logTargetOf({ ...this.#log, member }, environment), clock));
     this.platform = withProperties(defaultPlatform(), new Map(), warn);
     this.credentials = checkSecurity({ ...options, module }, this.platform);
     const name = `${service ?? 'member'}-${member}`;
-    const root = absolutePath(this.platform, `${dir}/${name}`);
-    this.files = new MemberDirectory(files, root, node.consensusModule?.clusterDir, node.archive?.archiveDir);
+    this.files = findMemberDirectory(options, name, service, this.platform);
     const named = node.driver?.aeronDirectoryName;
     const driverName = `${name}-${address.port}`;
     this.aeronDirectoryName = named ?? CommonContext.chooseAeronDirectory(this.platform, driverName);
     this.#earlierDirectories = named === undefined ? possibleAeronDirectories(environment, driverName) : [];
-    this.fullDisk = new FullDisk(root, this.aeronDirectoryName, this.platform);
+    this.fullDisk = new FullDisk(this.files.root, this.aeronDirectoryName, this.platform);
   }
 
   /**
@@ -97,7 +97,7 @@ export class MemberSite {
   async serve(note: SecurityNote | undefined, prepare: () => Promise<MemberLifecycle>): Promise<ServedMember> {
     const { addresses, address, platform, credentials, files, fullDisk } = this;
     const { member, node } = this.#options;
-    const leaveDirectory = await fullDisk.retry(() => enterDirectory(files.root, address, member, platform));
+    const leaveDirectory = await fullDisk.retry(() => enterDirectory(files.root, address, this.#options, platform));
     let monitor: MonitorServer | undefined;
     const repair = new AutoRepair(files, this.#options, platform);
     const leave = (): void => {
@@ -109,6 +109,7 @@ export class MemberSite {
       if (credentials === undefined) {
         checkUnsecuredStart(files, note, platform, node?.archive?.allowUnsecured);
       }
+      await fullDisk.retry(() => adoptData(files, this.#options, platform));
       // In a restored directory, this notes the members that the next check counts.
       await fullDisk.retry(() => chooseClusterMembers(files, addresses, member));
       await fullDisk.retry(() => checkMemberCount(files, addresses.length, platform));
@@ -135,7 +136,8 @@ export class MemberSite {
   /** Launches the components. For `MemberLifecycle.launch`. */
   async launch(hosted: HostedService): Promise<ClusterNode> {
     const { address, files, aeronDirectoryName, platform } = this;
-    const { member, timeouts = 'local-network', node = {} } = this.#options;
+    const usualTimeouts = files.has('java-compatible') ? 'upstream' : 'local-network';
+    const { member, timeouts = usualTimeouts, node = {} } = this.#options;
     // Left by a process that was killed. No running process uses this directory, as it would also hold the ports.
     platform.files.removeTree(aeronDirectoryName);
     for (const directory of this.#earlierDirectories) {
@@ -168,10 +170,10 @@ export class MemberSite {
 async function enterDirectory(
   directory: string,
   address: MemberAddress,
-  member: number,
+  options: MemberOptions,
   platform: Platform,
 ): Promise<() => void> {
-  const releasePorts = await holdPorts(address, member, platform);
+  const releasePorts = await holdPorts(address, options.member, platform, ownEndpoints(address, options));
   try {
     return ownDirectory(directory, [], 0o700);
   } finally {

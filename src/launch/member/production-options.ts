@@ -4,7 +4,7 @@ import type { MemberDirectory } from '../../cluster/files/mod.ts';
 import { defaultPlatform } from '../../platform/mod.ts';
 import { moduleUrl } from '../../threads/mod.ts';
 import type { ClusterNodeOptions } from '../cluster-node.ts';
-import { endpointsOf, type MemberAddress } from '../member-addresses.ts';
+import { endpointsOf, type MemberAddress, PORTS_OF_MEMBER } from '../member-addresses.ts';
 import { withNetworkDefaults } from '../network-defaults.ts';
 import type { MemberOptions } from './member-options.ts';
 
@@ -46,13 +46,22 @@ export function containerOptionsOf({ determinismGuard = true, handlerBudgetMs = 
   return { determinismGuard, handlerBudgetNs: handlerBudgetMs * MILLISECOND_NS };
 }
 
+/** The five endpoints of a member. A cluster of Java may have them in any order, which its own list of members gives. */
+export function ownEndpoints(address: MemberAddress, { member, node }: MemberOptions): readonly string[] {
+  const entries = String(node?.consensusModule?.clusterMembers ?? '').split('|');
+  const own = entries.map((entry) => entry.split(',').map((part) => part.trim())).find(([id]) => id === `${member}`);
+  return own !== undefined && own.length > PORTS_OF_MEMBER ? own.slice(1, 1 + PORTS_OF_MEMBER) : endpointsOf(address);
+}
+
 /** Translates the options of a member into those of its components. */
 export function productionOptions(
   options: MemberOptions,
-  { address, clusterMembers, files: { root: directory, clusterDir, archiveDir }, aeronDirectoryName }: Place,
+  { address, clusterMembers, files, aeronDirectoryName }: Place,
   hosted: HostedService,
 ): ClusterNodeOptions {
   const { member, join, fileSyncLevel = 1, credentials, authenticator, node = {} } = options;
+  const { root: directory, clusterDir, archiveDir } = files;
+  const needsJava = files.has('java-compatible');
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0|alias=copy`;
   return {
     driver: withNetworkDefaults(
@@ -67,7 +76,7 @@ export function productionOptions(
     ),
     archive: {
       archiveDir,
-      controlChannel: `aeron:udp?endpoint=${endpointsOf(address).at(-1)}`,
+      controlChannel: `aeron:udp?endpoint=${ownEndpoints(address, options).at(-1)}`,
       replicationChannel,
       recordingEventsEnabled: false,
       fileSyncLevel,
@@ -85,11 +94,11 @@ export function productionOptions(
       replicationChannel,
       fileSyncLevel,
       maxConcurrentSessions: MAX_CLIENTS,
-      agreedClusterTime: true,
+      agreedClusterTime: !needsJava,
       snapshotLogLength: SNAPSHOT_LOG_LENGTH,
       snapshotIntervalNs: SNAPSHOT_INTERVAL_NS,
-      purgeLog: true,
-      purgeUnlistedRecordings: true,
+      purgeLog: !needsJava,
+      purgeUnlistedRecordings: !needsJava,
       ...hosted.consensusModule,
       ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
       ...node.consensusModule,

@@ -25,7 +25,8 @@ export function checkMemberCount(
       throw new AeronError(
         'CONFIGURATION',
         `${file} is missing or empty, although ${directory} has the data of a cluster. With a different number of members, data could be ` +
-          `lost: write the number of members that the cluster had into the file, such as: echo ${memberCount} > ${file}`,
+          `lost: write the number of members that the cluster had into the file, such as: echo ${memberCount} > ${file}\n` +
+          `If Java has written the data, pass that directory itself to serveMember instead: dir: '${directory}'`,
       );
     }
     writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
