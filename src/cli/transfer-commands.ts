@@ -35,6 +35,10 @@ export const TRANSFER_COMMANDS: readonly Command[] = [
       credentials,
       decimal: text('the decimal mark of numbers: comma or point', 'mark'),
       'date-order': text('for dates such as 01/02/2026: dmy or mdy', 'order'),
+      dates: list(
+        'for dates that are numbers or have two-digit years, as in at=seconds,day=serial1900,born=1930-2029',
+        'column=form',
+      ),
       'time-zone': text('the zone of times that name none, such as UTC or Europe/Berlin', 'zone'),
       dialect: text(
         'what wrote a CSV file, which decides about empty cells and apostrophes: database or spreadsheet',

@@ -7,7 +7,7 @@ import { callerOf } from '../../kit/client/mod.ts';
 import type { AnyService } from '../../kit/definition/mod.ts';
 import { IMPORT_CALL } from '../../kit/host/mod.ts';
 import { connect } from '../../kit/mod.ts';
-import { type ConversionOptions, momentsIn } from '../../kit/transfer/mod.ts';
+import { type ConversionOptions, type DateForm, dateFormOf, momentsIn } from '../../kit/transfer/mod.ts';
 import type { AdminLine } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { confirmed } from '../confirm.ts';
@@ -22,6 +22,7 @@ type Line = AdminLine<{
   members: string[];
   decimal: string;
   'date-order': string;
+  dates: string[];
   'time-zone': string;
   dialect: string;
   skip: string[];
@@ -138,7 +139,24 @@ function conversionOf({ flags }: Line): ConversionOptions {
     throw new UsageError(`--time-zone is '${printable(timeZone!)}'; write UTC, or a name such as Europe/Berlin`);
   }
   const [decimal, dateOrder] = [oneOf('decimal', 'comma', 'point'), oneOf('date-order', 'dmy', 'mdy')];
-  return { decimal, dateOrder, timeZone, dialect: oneOf('dialect', 'database', 'spreadsheet'), skip, convert };
+  const dialect = oneOf('dialect', 'database', 'spreadsheet');
+  return { decimal, dateOrder, dates: dateFormsOf(flags.dates ?? []), timeZone, dialect, skip, convert };
+}
+
+function dateFormsOf(entries: readonly string[]): Map<string, DateForm> {
+  const forms = new Map<string, DateForm>();
+  for (const entry of entries) {
+    const [, column = '', word = ''] = /^(.+)=(.*)$/s.exec(entry) ?? [];
+    const form = dateFormOf(word);
+    if (form === undefined) {
+      throw new UsageError(
+        `--dates has '${printable(entry)}'; write a column and its form, as in created=seconds. The forms are seconds, ` +
+          'milliseconds, yyyymmdd, serial1900, serial1904, and the 100 years that two digits can mean, such as 1950-2049',
+      );
+    }
+    forms.set(column, { ...forms.get(column), ...form });
+  }
+  return forms;
 }
 
 /** Returns a file that can be read more than once. */

@@ -16,7 +16,7 @@ const NEEDS_JSON = /[\p{Surrogate}\0]|[;\t\r\n][ "]*[-+=@]/u;
 const FRAGILE_DIGITS = /^(?:0\d+|\d{12,})$/;
 const INTEGER = /^[-+]?(?:0|[1-9]\d*)$/;
 const DECIMAL = /^[-+]?(?:(?:0|[1-9]\d*)(?:\.\d+)?|\.\d+)(?:e[-+]?\d+)?$/i;
-const MAYBE_THOUSANDS = /^[-+]?[1-9]\d{0,2}\.\d{3}$/;
+export const MAYBE_THOUSANDS = /^[-+]?[1-9]\d{0,2}\.\d{3}$/;
 const DAY = /^\d{4}-\d\d-\d\d/;
 
 /** Returns the name of the field in a cell of the header. */

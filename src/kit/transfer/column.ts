@@ -1,52 +1,21 @@
-import { readingOf } from '../host/mod.ts';
+import { type Problem, readingOf } from '../host/mod.ts';
 import { isRounded, unescaped, valuesOf } from './cells.ts';
-import { type DateOrder, dateSpellingOf, momentsIn } from './dates.ts';
-import { quoted } from './names.ts';
+import { ColumnDates } from './column-dates.ts';
+import { ColumnNumbers } from './column-numbers.ts';
+import type { Conventions, Outcome } from './conventions.ts';
+import { isDateNumber } from './date-numbers.ts';
+import { dateSpellingOf } from './dates.ts';
 import { type Json, type PostgresArray, parseJson, parsePostgresArray } from './nested-text.ts';
-import { type DecimalMark, numberSpellingsOf, numbersOf } from './numbers.ts';
+import { numbersOf } from './numbers.ts';
 
 /** A cell of CSV, or the value of a field in JSON Lines. */
 export type Cell = { readonly text: string; readonly isQuoted?: boolean } | { readonly json: Json };
 
-/**
- * In CSV of a database, an empty cell is NULL, and text has no escapes. In that of a spreadsheet or an export, an empty cell is
- * whatever is blank, and an apostrophe marks text.
- */
-type Dialect = 'database' | 'spreadsheet';
-
-/** What is known about the way in which a file is written. */
-export interface Conventions {
-  /** Undefined if the file does not show it. */
-  readonly dialect?: Dialect | 'json' | undefined;
-  /** Whether commas separate the cells, which suggests a decimal point. */
-  readonly hasCommas?: boolean | undefined;
-  /** Whether the file has quotes that it does not need, so that `""` may be any blank. */
-  readonly quotesAll?: boolean | undefined;
-  /** Whether each number with a fraction or an exponent was a float, however many digits it has. */
-  readonly hasFloats?: boolean | undefined;
-  readonly decimal?: DecimalMark;
-  readonly dateOrder?: DateOrder | undefined;
-  readonly timeZone?: string | undefined;
-  /** Whether the table has a validator, which can refuse a wrong reading. */
-  readonly isTyped: boolean;
-  readonly hidden?: readonly string[];
-  /** Whether values of this column may be rounded, and empty cells get defaults. */
-  readonly converts?: boolean;
-}
-
 /** Readings that a column offers only after the schema has refused the others. */
-type Concession = 'spellings' | 'utc' | 'emptyText' | 'secretText';
-
-/** Values, or why a cell that resembles one has none. */
-interface Outcome {
-  readonly values: readonly unknown[];
-  readonly advice?: string;
-}
+type Concession = 'spellings' | 'utc' | 'dateNumbers' | 'emptyText' | 'secretText';
 
 /** Longer text does not fit into a row. */
 const MAX_TEXT_LENGTH = 65_535;
-const MAX_NUMBER_LENGTH = 1000;
-const NONE: Outcome = { values: [] };
 const WORDS: ReadonlyArray<readonly [RegExp, unknown]> = [
   [/^(?:t|true|y|yes)$/i, true],
   [/^(?:f|false|n|no)$/i, false],
@@ -56,7 +25,6 @@ const WORDS: ReadonlyArray<readonly [RegExp, unknown]> = [
 ];
 /** As Postgres writes bytes, and as `quote()` of SQLite does. */
 const BYTES = /^(?:\\x([\da-f]*)|X'([\da-f]*)')$/i;
-const SQL_TIME = /^\d{4}-\d\d-\d\d([T ])\d\d:\d\d:\d\d/;
 
 /** Decides what the cells of one column may mean. Its results are the places of an `OpenRow`. */
 export class Column {
@@ -65,31 +33,31 @@ export class Column {
   readonly #name: string;
   readonly #conventions: Conventions;
   readonly #concessions = new Set<Concession>();
-  /** The conventions for which the column has a cell that no other one can read. */
-  readonly #shown = new Set<DateOrder | DecimalMark>();
+  #numbers: ColumnNumbers;
+  #dates: ColumnDates;
 
   constructor(name: string, conventions: Conventions) {
     this.#name = name;
     this.#conventions = conventions;
+    this.#numbers = new ColumnNumbers(name, conventions);
+    this.#dates = new ColumnDates(name, conventions);
     if (conventions.converts) {
       this.#concessions.add('spellings');
     }
   }
 
-  /** Learns the order of dates and the decimal mark. It must see all cells before one is read. */
+  /** Learns how the column writes numbers and dates. It must see all cells before one is read. */
   survey(cell: Cell): void {
     const value = 'text' in cell ? cell.text : cell.json;
     if (Array.isArray(value) || value instanceof Map) {
       for (const json of value.values()) {
         this.survey({ json });
       }
-    } else if (typeof value === 'string' && value.length < MAX_NUMBER_LENGTH && /\d[-/.,]|[.,]\d/.test(value)) {
-      const text = value.trim();
-      const date = /^\d\d?\D/.test(text) ? dateSpellingOf(text) : undefined;
-      const possible = Object.entries(date?.wallMs ?? numberSpellingsOf(text)).filter(([, it]) => it !== undefined);
-      if (possible.length === 1) {
-        this.#shown.add(possible[0]![0] as DateOrder | DecimalMark);
-      }
+    } else if (typeof value === 'string') {
+      this.#numbers.survey(value.trim());
+      this.#dates.survey(value.trim());
+    } else if (typeof value === 'object' && value !== null && 'digits' in value) {
+      this.#dates.survey(value.digits);
     }
   }
 
@@ -120,16 +88,23 @@ export class Column {
   }
 
   /** Makes an assumption from now on, if that gives a refused cell another reading. */
-  concede(cell: Cell, isWholeCell: boolean): void {
+  concede(cell: Cell, problems: readonly Problem[]): void {
     const count = (): number => countOf(this.placeOf(cell));
     const notes = {
       utc: 'has times without a zone, which are read as UTC. If they are local times, import again with --replace and --time-zone.',
+      dateNumbers: this.#dates.assumption,
       emptyText:
         'has empty cells, which are read as empty text. If they are NULL, import again with --replace and --dialect database.',
       secretText: undefined,
     };
-    for (const concession of ['utc', 'emptyText', 'secretText'] as const) {
-      if (!this.#concessions.has(concession) && (concession !== 'secretText' || isWholeCell)) {
+    const applies = {
+      utc: true,
+      dateNumbers: problems.some(mayWantDate),
+      emptyText: true,
+      secretText: problems.every(({ path }) => path.length === 1),
+    };
+    for (const concession of ['utc', 'dateNumbers', 'emptyText', 'secretText'] as const) {
+      if (!this.#concessions.has(concession) && applies[concession]) {
         const before = count();
         this.#concessions.add(concession);
         if (count() === before) {
@@ -142,8 +117,12 @@ export class Column {
   }
 
   /** Says what to do about text that resembles a number or a date, but is not read as one. */
-  adviceFor(text: string): string | undefined {
-    return this.#dateIn(text.trim()).advice ?? this.#numberIn(text.trim()).advice;
+  adviceFor(text: string, problem: Problem): string | undefined {
+    const [ofDate, ofNumber] = [this.#dateIn(text.trim()).advice, this.#numbers.read(text.trim()).advice];
+    if (!isDateNumber(text.trim())) {
+      return ofDate ?? ofNumber;
+    }
+    return mayWantDate(problem) && (problem.text !== '' || ofNumber === undefined) ? ofDate : ofNumber;
   }
 
   #ofCell(cell: string, isQuoted?: boolean): unknown[] {
@@ -194,7 +173,7 @@ export class Column {
   }
 
   #plainValuesOf(text: string): unknown[] {
-    const values = valuesOf(text, this.#plainMark);
+    const values = valuesOf(text, this.#numbers.plainMark);
     if (/^[[{]/.test(text)) {
       // An export does not escape text that only this parser reads as JSON, such as [1e300].
       return values.length > 0 || this.#conventions.dialect !== 'spreadsheet' ? this.#jsonIn(text) : [];
@@ -216,7 +195,7 @@ export class Column {
       return [Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))];
     }
     const words = WORDS.filter(([word]) => word.test(text)).map(([, value]) => value);
-    const values = [...words, ...this.#numberIn(text).values, ...this.#dateIn(text).values];
+    const values = [...words, ...this.#numbers.read(text).values, ...this.#dateIn(text).values];
     return values.filter((value) => !plain.some((each) => typeof each === typeof value));
   }
 
@@ -265,7 +244,8 @@ export class Column {
     if (values.length === 0) {
       this.#note('has numbers with more digits than a JavaScript number holds, which are read as text.');
     }
-    return placeFor(isWide || values.length === 0 ? [...values, json.digits] : values.slice(0, 1));
+    const dates = isWide ? this.#dateIn(json.digits).values : [];
+    return placeFor(isWide || values.length === 0 ? [...values, json.digits, ...dates] : values.slice(0, 1));
   }
 
   #ofDigits(digits: string): unknown[] {
@@ -282,94 +262,8 @@ export class Column {
     return isRounded ? [...values, Number(digits)] : values;
   }
 
-  /** The mark of numbers that are read before their text. */
-  get #plainMark(): DecimalMark {
-    const { decimal, dialect, hasCommas } = this.#conventions;
-    // In an export, a column may have both the number 1.234 and the text 1,5.
-    const hasPoint = hasCommas && (dialect === 'spreadsheet' || !this.#shown.has('comma'));
-    return decimal ?? (hasPoint ? 'point' : undefined);
-  }
-
-  #numberIn(text: string): Outcome {
-    if (text.length > MAX_NUMBER_LENGTH || !/^[-+−$]{0,2}[\d.,][\d\s.,'’]*(?:e[-+]?\d+)?$/i.test(text)) {
-      return NONE;
-    }
-    const { decimal, converts, hasCommas } = this.#conventions;
-    const { point, comma } = numberSpellingsOf(text);
-    const flags = '--decimal point or --decimal comma';
-    if (point === undefined && comma === undefined) {
-      const advice = 'As a number, it would lose digits; shorten it, or make the field a string';
-      return /^-?0\d+$/.test(text) ? { values: [], advice } : NONE;
-    }
-    const isOpen = point !== undefined && comma !== undefined && point !== comma;
-    const hasPlainPoint = this.#plainMark === 'point' && !text.includes(',');
-    const own = comma === undefined || point === comma || hasPlainPoint ? 'point' : 'comma';
-    // Commas between the cells speak for a point, so a stray "1,5" must not turn 2.125 into 2125.
-    const settled = hasCommas && !text.includes(',') ? undefined : this.#settled('point', 'comma');
-    const mark = decimal ?? (isOpen && !hasPlainPoint ? settled : point ? own : 'comma');
-    if (mark === undefined) {
-      return {
-        values: [],
-        advice: `It may be ${point} or ${comma}, and the column does not settle that; add ${flags}`,
-      };
-    }
-    const digits = mark === 'point' ? point : comma;
-    if (digits === undefined || (mark === 'comma' && this.#plainMark === 'point')) {
-      return { values: [], advice: `It does not fit the decimal mark of the file; name that with ${flags}` };
-    }
-    const values = numbersOf(digits);
-    if (values.some((value) => typeof value === 'number')) {
-      return { values };
-    }
-    const advice = `As a number, it would lose digits; make the field a string or a bigint, or round it with --convert ${quoted(this.#name)}`;
-    return converts && Number.isFinite(Number(digits)) ? { values: [...values, Number(digits)] } : { values, advice };
-  }
-
   #dateIn(text: string): Outcome {
-    const { dateOrder, timeZone, dialect, converts } = this.#conventions;
-    const refused = (advice: string): Outcome => ({ values: [], advice });
-    const date = dateSpellingOf(text);
-    if (date === undefined) {
-      const isSimilar = /^\d{1,4}([-/. ])(?:\d\d?|[a-z]{3,9})\1\d{1,4}/i.test(text);
-      return isSimilar ? refused('Write a date as 2026-01-31, or with a time and zone as 2026-01-31T18:00:00Z') : NONE;
-    }
-    const { dmy, mdy } = date.wallMs;
-    const isOpen = dmy !== undefined && mdy !== undefined && dmy !== mdy;
-    const order = dateOrder ?? (isOpen ? this.#settled('dmy', 'mdy') : dmy === undefined ? 'mdy' : 'dmy');
-    if (order === undefined) {
-      return refused(
-        'The column does not settle whether the day or the month is first; add --date-order dmy or --date-order mdy',
-      );
-    }
-    const wallMs = date.wallMs[order];
-    if (wallMs === undefined) {
-      return refused(`There is no such day with --date-order ${order}`);
-    }
-    if (date.isTooPrecise && !converts) {
-      return refused(
-        `A date holds only milliseconds; make the field a string, or cut the rest with --convert ${quoted(this.#name)}`,
-      );
-    }
-    if (date.offsetMs !== undefined) {
-      return { values: [new Date(wallMs - date.offsetMs)] };
-    }
-    if (timeZone !== undefined) {
-      const moments = momentsIn(timeZone, wallMs);
-      const problem = `Clocks in ${timeZone} ${moments.length === 0 ? 'skip this time' : 'show this time twice'}`;
-      return moments.length === 1
-        ? { values: [new Date(moments[0]!)] }
-        : refused(`${problem}; add its offset, such as +01:00`);
-    }
-    // SQLite defines such a time as UTC, and a `timestamp` of Postgres usually is.
-    const separator = SQL_TIME.exec(text)?.[1];
-    const isOfDump = dialect === undefined ? separator === ' ' : dialect !== 'spreadsheet' && separator !== undefined;
-    return isOfDump && this.#concessions.has('utc')
-      ? { values: [new Date(wallMs)] }
-      : refused('The time has no zone; name one, as in --time-zone UTC or --time-zone Europe/Berlin');
-  }
-
-  #settled<T extends DateOrder | DecimalMark>(one: T, other: T): T | undefined {
-    return this.#shown.has(one) === this.#shown.has(other) ? undefined : this.#shown.has(one) ? one : other;
+    return this.#dates.read(text, { utc: this.#concessions.has('utc'), unit: this.#concessions.has('dateNumbers') });
   }
 
   #hasHidden(value: unknown): boolean {
@@ -384,6 +278,11 @@ export class Column {
   #note(text: string): void {
     this.notes.add(`Column '${this.#name}' ${text}`);
   }
+}
+
+/** The problem of a hidden field has no text, and that of a coercion has the date that it would store. */
+function mayWantDate({ text }: Problem): boolean {
+  return /^$|\bdate\b|\d{4}-\d\d-\d\dT/i.test(text);
 }
 
 /** A single reading needs no list, unless it could be taken for one or has places itself. */

@@ -1,7 +1,8 @@
 import { didYouMean } from '../../agrona/internal.ts';
 import { encode, show } from '../encoding/mod.ts';
 import { type ImportStatus, type OpenRow, type Path, type Problem, typeOf } from '../host/mod.ts';
-import { type Cell, Column, type Conventions } from './column.ts';
+import { type Cell, Column } from './column.ts';
+import type { Conventions, DateForm } from './conventions.ts';
 import { identityOf } from './identity.ts';
 import { adviceForName, fieldsFor, fieldsIn, quoted, strayFieldIn } from './names.ts';
 
@@ -12,6 +13,7 @@ export type Cells = ReadonlyMap<string, Cell>;
 export interface ConversionOptions extends Pick<Conventions, 'dialect' | 'decimal' | 'dateOrder' | 'timeZone'> {
   readonly skip?: readonly string[] | undefined;
   readonly convert?: readonly string[] | undefined;
+  readonly dates?: ReadonlyMap<string, DateForm> | undefined;
 }
 
 /** What a reader notices about a file: see `Conventions`. */
@@ -61,14 +63,14 @@ export class Conversion {
   #latest: { readonly names: readonly string[]; readonly fields: readonly string[] } = { names: [], fields: [] };
 
   constructor(tableName: string, table: ImportStatus, options: ConversionOptions, traits: FileTraits) {
-    const { decimal, dateOrder, timeZone, skip = [], convert = [] } = options;
+    const { decimal, dateOrder, timeZone, skip = [], convert = [], dates } = options;
     this.#tableName = tableName;
     this.#table = table;
     this.#options = options;
     this.#traits = traits;
     this.#fields = fieldsIn(table);
     this.convert = [...new Set([...convert, ...fieldsFor(convert, this.#fields)])];
-    this.#unseen = new Set([...skip, ...convert]);
+    this.#unseen = new Set([...skip, ...convert, ...(dates?.keys() ?? [])]);
     this.#conventions = { decimal, dateOrder, timeZone, isTyped: table.hasValidator, hidden: table.checks!.hidden };
   }
 
@@ -100,7 +102,7 @@ export class Conversion {
     const [unseen] = this.#latest.names.length > 0 ? this.#unseen : [];
     return unseen === undefined
       ? undefined
-      : `the file has no column '${unseen}'${didYouMean(unseen, this.#latest.names) || '; remove it from --skip or --convert'}`;
+      : `the file has no column '${unseen}'${didYouMean(unseen, this.#latest.names) || '; remove it from --skip, --convert or --dates'}`;
   }
 
   /** What the operator has to know about the readings so far. */
@@ -152,10 +154,7 @@ export class Conversion {
     for (const { field, column, cell } of length() === before ? entries : []) {
       const own = problems.filter(({ path }) => path.length === 0 || path[0] === field);
       if (own.length > 0) {
-        column.concede(
-          cell,
-          own.every(({ path }) => path.length === 1),
-        );
+        column.concede(cell, own);
       }
     }
     return length() !== before;
@@ -207,7 +206,7 @@ export class Conversion {
   }
 
   #adviceFor({ name, field, column, cell }: Entry, value: unknown, { path, kind, text }: Problem): string | undefined {
-    const advice = typeof value === 'string' ? column.adviceFor(value) : undefined;
+    const advice = typeof value === 'string' ? column.adviceFor(value, { path, kind, text }) : undefined;
     const isEmpty = 'text' in cell && cell.text === '' && !cell.isQuoted;
     const convert = `--convert ${quoted(name)}`;
     if (advice !== undefined && (kind === 'changed' || text === '' || /date|number|bigint/i.test(text))) {
@@ -292,7 +291,9 @@ export class Conversion {
     let column = this.#columns.get(key);
     if (column === undefined) {
       const converts = key === name && this.convert.includes(field);
-      column = new Column(key, Object.assign(Object.create(this.#conventions), { converts }));
+      const { dates } = this.#options;
+      const dateForm = key === name ? (dates?.get(name) ?? dates?.get(field)) : undefined;
+      column = new Column(key, Object.assign(Object.create(this.#conventions), { converts, dateForm }));
       this.#columns.set(key, column);
       if (field !== name && this.#traits.isJson) {
         this.#notes.add(`Column '${name}' fills the field '${field}'.`);

@@ -11,7 +11,7 @@ export interface DateSpelling {
 }
 
 const MONTHS = 'january february march april may june july august september october november december'.split(' ');
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 const MAX_LENGTH = 64;
 const DAYS = [
   /^(?<year>\d{4})([-/.])(?<month>\d\d?)\2(?<day>\d\d?)/,
@@ -19,24 +19,34 @@ const DAYS = [
   /^(?<day>\d\d?)(?:st|nd|rd|th|\.)?[-/ ](?<name>[a-z]{3,9})\.?,?[-/ ](?<year>\d{4})/i,
   /^(?<name>[a-z]{3,9})\.? (?<day>\d\d?)(?:st|nd|rd|th)?,? (?<year>\d{4})/i,
 ];
+const SHORT_DAYS = [
+  /^(?<first>\d\d?)([-/.])(?<second>\d\d?)\2(?<year>\d\d)(?!\d)/,
+  /^(?<day>\d\d?)([-/ ])(?<name>[a-z]{3,9})\2(?<year>\d\d)(?!\d)/i,
+];
 /** Postgres writes offsets as +00, +05:30 and, for old dates, +00:53:28. */
 const TIME =
   /^(?:T|,? )(\d\d?):([0-5]\d)(?::([0-5]\d)(?:[.,](\d+))?)?(?:\s?([ap])m)? ?(?:(Z|UTC|GMT)|([-+])([01]\d|2[0-3])(?::?([0-5]\d)(?::([0-5]\d))?)?)?$/i;
 
 const clocks = new Map<string, Intl.DateTimeFormat>();
 
-/** Returns undefined for other text, and for a day that does not exist. */
-export function dateSpellingOf(text: string): DateSpelling | undefined {
-  const match = text.length > MAX_LENGTH ? undefined : DAYS.map((day) => day.exec(text)).find(Boolean);
+/**
+ * Returns undefined for other text, and for a day that does not exist.
+ * @param firstYear reads only dates whose year has two digits, as this year or one of the next 99
+ */
+export function dateSpellingOf(text: string, firstYear?: number): DateSpelling | undefined {
+  const days = firstYear === undefined ? DAYS : SHORT_DAYS;
+  const match = text.length > MAX_LENGTH ? undefined : days.map((day) => day.exec(text)).find(Boolean);
   const time = match && timeIn(text.slice(match[0].length));
   if (!match || !time) {
     return undefined;
   }
   const { year, name, first, second, ...parts } = match.groups!;
   const month = name ? 1 + MONTHS.findIndex((each) => each.startsWith(name.toLowerCase())) : parts['month'];
+  const fullYear =
+    firstYear === undefined ? Number(year) : firstYear + ((Number(year) + 100 - (firstYear % 100)) % 100);
   const msOf = (monthNumber: unknown, dayNumber: unknown): number | undefined => {
     const date = new Date(0);
-    date.setUTCFullYear(Number(year), Number(monthNumber) - 1, Number(dayNumber));
+    date.setUTCFullYear(fullYear, Number(monthNumber) - 1, Number(dayNumber));
     return date.getUTCMonth() === Number(monthNumber) - 1 ? date.getTime() + time.ms : undefined;
   };
   const wallMs = {

@@ -7,11 +7,13 @@
  *     import   cli/transfer splits the file ─▶ conversion.ts ─▶ the log ─▶ kit/host/machine/row-choice.ts
  *
  *     conversion.ts   the rows of one file, and why one is refused, with names.ts, identity.ts and long-row.ts
- *     column.ts       the readings of a cell, with dates.ts, numbers.ts and nested-text.ts
+ *     column.ts       the readings of a cell, with column-dates.ts, column-numbers.ts and nested-text.ts
  *     cells.ts        the spelling of an export
  */
 export { nameIn } from './cells.ts';
 export type { Cell } from './column.ts';
+export { dateFormOf } from './column-dates.ts';
+export type { DateForm } from './conventions.ts';
 export { type Cells, Conversion, type ConversionOptions, type FileTraits } from './conversion.ts';
 export { momentsIn } from './dates.ts';
 export { LongRow } from './long-row.ts';

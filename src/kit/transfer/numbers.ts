@@ -4,6 +4,21 @@ export type DecimalMark = 'point' | 'comma' | undefined;
 /** The text of a number as JavaScript reads it, for each decimal mark with which a cell is one. */
 export type NumberSpellings = { readonly [Mark in NonNullable<DecimalMark>]: string | undefined };
 
+/** A number as accounts write it. */
+export interface Amount {
+  /** Has its sign in front, and no currency except a leading dollar, which implies a decimal point. */
+  readonly number: string;
+  readonly currency: string | undefined;
+}
+
+const AMOUNT = /^([^\d.,]*)([\d.,](?:[\d\s.,'’]*\d)?)(\D*)$/;
+const SIGNS = new Map([
+  ['#', ''],
+  ['+#', ''],
+  ['-#', '-'],
+  ['#-', '-'],
+  ['(#)', '-'],
+]);
 const SPELLINGS = { point: spellingWith('\\.', ','), comma: spellingWith(',', '\\.') };
 
 /** Reads numbers with thousands separators, such as 1,234.5 and 1 234,5, and the dollars of Postgres. */
@@ -15,6 +30,19 @@ export function numberSpellingsOf(cell: string): NumberSpellings {
     return isNumber ? `${sign && sign !== '+' ? '-' : ''}${digits}${exponent}` : undefined;
   };
   return { point: read(SPELLINGS.point), comma: cell.includes('$') ? undefined : read(SPELLINGS.comma) };
+}
+
+/** Reads (310.75), 310.75-, €12.50 and their combinations. Returns undefined for other text. */
+export function amountIn(text: string): Amount | undefined {
+  const [match, before = '', digits = '', after = ''] = AMOUNT.exec(text) ?? [];
+  if (match === undefined || before + after === '') {
+    return undefined;
+  }
+  const frame = `${before}#${after}`.replace(/\s/g, '').replace('−', '-');
+  const currency = /\p{Sc}/u.exec(frame)?.[0];
+  const sign = SIGNS.get(frame.replace(/\p{Sc}/u, ''));
+  const number = `${/[1-9]/.test(digits) ? sign : ''}${before.includes('$') ? '$' : ''}${digits}`;
+  return sign === undefined ? undefined : { number, currency };
 }
 
 /** Returns the number and the bigint that have exactly this value. */

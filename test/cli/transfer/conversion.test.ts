@@ -2,38 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type } from 'arktype';
 import { z } from 'zod';
-import type { ImportOptions } from '../../../src/cli/transfer/import-session.ts';
 import { mockTable } from './mock-table.ts';
-
-type Options = Partial<ImportOptions>;
-
-const JSONL = { format: 'jsonl' } as const;
-const withField = (b: z.ZodType): object => z.object({ id: z.string(), b });
-const csvOf = (cells: readonly string[], delimiter: string = ','): string =>
-  `id${delimiter}b\n${cells.map((cell, i) => `r${i}${delimiter}${cell}\n`).join('')}`;
-const jsonOf = (values: readonly string[]): string =>
-  values.map((value, i) => `{"id":"r${i}","b":${value}}\n`).join('');
-
-/** Returns the values of the field 'b' after an import. */
-async function imported(field: z.ZodType, file: string, options: Options = {}): Promise<unknown[]> {
-  const { load, rows } = mockTable(withField(field));
-  await load(file, options);
-  return rows().map(({ b }) => b);
-}
-
-/** Expects a refusal, and then resumes with the options that it has named. */
-async function afterAdvice(
-  field: z.ZodType,
-  file: string,
-  refusal: RegExp,
-  advised: Options,
-  first: Options = {},
-): Promise<unknown[]> {
-  const { load, rows } = mockTable(withField(field));
-  await assert.rejects(load(file, first), refusal);
-  await load(file, { ...first, ...advised });
-  return rows().map(({ b }) => b);
-}
+import { afterAdvice, csvOf, imported, JSONL, jsonOf, withField } from './one-column.ts';
 
 describe('An assumption about a file', () => {
   it('can be corrected afterwards as its note says', async () => {
