@@ -8,6 +8,8 @@ const DELIMITERS = [',', ';', '\t', '|'];
 
 export interface Header {
   readonly line: number;
+  /** With its line break. */
+  readonly text: string;
   readonly delimiter: string;
   /** Whether a space follows each delimiter, and is therefore not part of the cells. */
   readonly isPadded: boolean;
@@ -33,6 +35,7 @@ export function findHeader(lines: readonly string[], table: ImportStatus): Heade
     .flatMap((text, i) =>
       (declared ? [declared] : DELIMITERS).map((delimiter) => ({
         line: i + 1,
+        text,
         delimiter,
         isPadded: text.includes(delimiter) && text.split(delimiter).length === text.split(`${delimiter} `).length,
         columns: cellsIn(text, delimiter).map((cell) => (cell.trim() === '' ? undefined : nameIn(cell))),

@@ -40,6 +40,8 @@ export interface BatchHandler<T extends FileRow> {
 export class ImportSession {
   readonly status: ImportStatus;
   readonly conversion: Conversion;
+  /** Whether the file has lines that repeat or underline its header. */
+  hasDecorations: boolean = false;
   readonly #options: ImportOptions;
   readonly #traits: FileTraits;
   readonly #told = new Set<string>();
@@ -58,8 +60,12 @@ export class ImportSession {
    */
   static async open(options: ImportOptions): Promise<ImportSession> {
     const session = new ImportSession(options, await statusOf(options));
-    for await (const { cells } of session.rows(() => 'Checking the file')) {
-      session.conversion.survey(cells);
+    for await (const { cells, isDecoration } of session.rows(() => 'Checking the file')) {
+      if (isDecoration) {
+        session.hasDecorations = true;
+      } else {
+        session.conversion.survey(cells);
+      }
     }
     const problem = session.conversion.settle();
     if (problem !== undefined) {
@@ -75,11 +81,12 @@ export class ImportSession {
     return session;
   }
 
+  /** Also yields the decorations, which `sendAll` leaves out. */
   rows(activity: () => string): AsyncGenerator<FileRow> {
     const text = textOf(this.#options.read(activity), this.#traits);
     return this.#traits.isJson
       ? jsonRows(text, this.#traits)
-      : csvRows(text, this.status, this.#traits, (sentence) => this.#tell([sentence]));
+      : csvRows(text, this.status, this.#traits, this.#options.skip ?? [], (sentence) => this.#tell([sentence]));
   }
 
   /** @throws LineError */
@@ -99,6 +106,9 @@ export class ImportSession {
     const batch: T[] = [];
     let length = 0;
     for await (const row of rows) {
+      if (row.isDecoration) {
+        continue;
+      }
       batch.push(row);
       length += this.identityOf(row).length;
       if (batch.length === MAX_BATCH_ROWS || length >= MAX_BATCH_LENGTH) {

@@ -44,8 +44,12 @@ export class Importer {
 
   async *#newRows(session: ImportSession, again: boolean): AsyncGenerator<MarkedRow> {
     const { key, marks } = session.status;
+    const countsDecorations = session.hasDecorations && !again && (await this.#hasMarkWithDecorations(session));
     let [id, count, digest, known] = ['', 0, '', 0];
     for await (const row of session.rows(() => rowsText(this.skipped + this.added))) {
+      if (row.isDecoration && !countsDecorations) {
+        continue;
+      }
       if (++count === 1) {
         id = digestOf(this.#options.table, session.identityOf(row, key));
         const mark = marks.find(([each]) => each === id);
@@ -57,7 +61,7 @@ export class Importer {
         throw otherFile(known, `its rows up to line ${row.line} are different`);
       }
       if (count <= known) {
-        this.skipped = count;
+        this.skipped += row.isDecoration ? 0 : 1;
       } else {
         yield { ...row, mark: [id, count, digest] };
       }
@@ -65,6 +69,22 @@ export class Importer {
     if (count < known) {
       throw otherFile(known, `it has only ${count}`);
     }
+  }
+
+  /** Earlier versions import decorations as rows, so their marks match only if those are counted. */
+  async #hasMarkWithDecorations(session: ImportSession): Promise<boolean> {
+    const { key, marks } = session.status;
+    let mark: ImportMark | undefined;
+    let [count, digest, hasDecoration] = [0, '', false];
+    for await (const row of session.rows(() => 'Checking the file')) {
+      mark ??= marks.find(([id]) => id === digestOf(this.#options.table, session.identityOf(row, key)));
+      digest = digestOf(digest, session.identityOf(row));
+      hasDecoration ||= row.isDecoration === true;
+      if (mark === undefined || ++count === mark[1]) {
+        return hasDecoration && digest === mark?.[2];
+      }
+    }
+    return false;
   }
 }
 

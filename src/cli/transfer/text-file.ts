@@ -10,6 +10,8 @@ export const LINE_BREAK = /\r\n|\r|\n/g;
 export interface FileRow {
   readonly line: number;
   readonly cells: Cells;
+  /** Whether it only repeats or underlines the header. */
+  readonly isDecoration?: boolean;
 }
 
 export class LineError extends UsageError {

@@ -4,7 +4,7 @@ import { type ImportStatus, type OpenRow, type Path, type Problem, typeOf } from
 import { type Cell, Column } from './column.ts';
 import type { Conventions, DateForm } from './conventions.ts';
 import { identityOf } from './identity.ts';
-import { adviceForName, fieldsFor, fieldsIn, quoted, strayFieldIn } from './names.ts';
+import { adviceForName, fieldsFor, fieldsIn, quoted, strayFieldIn, UNNAMED } from './names.ts';
 
 /** The cells of a row, by their names in the file. */
 export type Cells = ReadonlyMap<string, Cell>;
@@ -23,6 +23,7 @@ export interface FileTraits {
   hasFloats?: boolean;
   isJson?: boolean;
   hasByteOrderMark?: boolean;
+  hasUnnamedColumn?: boolean;
 }
 
 /** A cell with its field and column. */
@@ -98,6 +99,9 @@ export class Conversion {
       this.#notes.add(
         `Table '${this.#tableName}' has no Standard Schema, so spelling decides each type: 42 is a number${ofText}.`,
       );
+    }
+    if (this.#traits.hasUnnamedColumn) {
+      this.#unseen.delete(UNNAMED);
     }
     const [unseen] = this.#latest.names.length > 0 ? this.#unseen : [];
     return unseen === undefined

@@ -17,6 +17,6 @@ export type { DateForm } from './conventions.ts';
 export { type Cells, Conversion, type ConversionOptions, type FileTraits } from './conversion.ts';
 export { momentsIn } from './dates.ts';
 export { LongRow } from './long-row.ts';
-export { fieldsFor, fieldsIn } from './names.ts';
+export { fieldsFor, fieldsIn, UNNAMED } from './names.ts';
 export { parseJson } from './nested-text.ts';
 export { type TextChunk, type TextOptions, tableText, unknownTable } from './table-text.ts';

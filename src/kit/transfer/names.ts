@@ -2,6 +2,9 @@ import { didYouMean } from '../../agrona/internal.ts';
 import { inShellQuotes } from '../../platform/traits/mod.ts';
 import { foldedName, type ImportStatus, type OpenRow, type Path, typeOf } from '../host/mod.ts';
 
+/** What `--skip` calls a first column without a name. */
+export const UNNAMED = 'unnamed';
+
 /** Returns the names of the fields that a table is known to have. */
 export function fieldsIn({ fields, checks }: ImportStatus, path: Path = []): string[] {
   const declared = checks?.outline.filter((object) => matches(object.path, path)).flatMap((each) => each.fields) ?? [];

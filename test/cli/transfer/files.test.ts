@@ -58,7 +58,7 @@ describe('An imported file', () => {
     [FILE.replace(',20,', ',20,5,'), /line 3: cell 6/],
     [`${FILE}Total,18.5`, /line 4: it has 2 of 5 cells/],
     [FILE.replace('42', '"42'), /line 3: a quote is not closed/],
-    [FILE.replace('42', '4"2'), /line 3: a quote is inside/],
+    [FILE.replace('42', '"4"2'), /line 3: a quote is inside/],
     [FILE.replace('Zoë', '"a\r\nb"').replace('\n8', '\n\n007'), /line 5: id = '007' is already in the table/],
     [FILE.replace('Zoë', 'x'.repeat(70_000)), /line 2: .*limit is 65535/],
   ] as const) {

@@ -1,0 +1,54 @@
+import { nameIn } from '../../kit/transfer/mod.ts';
+import type { Header } from './csv-header.ts';
+import type { CsvRecord } from './csv-records.ts';
+
+/** A line below the header that is not data. */
+export type Decoration = 'header' | 'underline';
+
+/** As sqlcmd, psql and Markdown write it. */
+const UNDERLINE = /^(?=.*-)[-+:|,;\s]+$/;
+
+/**
+ * Marks the repetitions of the header, and the dashes below each.
+ * @param mayBeExport whether a row may equal the header, which it then does at its place in key order
+ */
+export async function* withDecorations(
+  records: AsyncIterable<CsvRecord>,
+  header: Header,
+  mayBeExport: boolean,
+): AsyncGenerator<readonly [CsvRecord, Decoration?]> {
+  const [first = ''] = header.columns;
+  const keyOf = ({ cells }: CsvRecord): string => (/^\s/.test(cells[0]!) ? cells[0]! : nameIn(cells[0]!));
+  let previous: CsvRecord | undefined;
+  let undecided: CsvRecord | undefined;
+  let isBelowHeader = true;
+  for await (const record of records) {
+    if (undecided !== undefined) {
+      isBelowHeader = keyOf(record) < first || repeats(record, header);
+      yield isBelowHeader ? [undecided, 'header'] : [undecided];
+      undecided = undefined;
+    }
+    if (!repeats(record, header)) {
+      // An export puts an apostrophe before a dash, but not before text such as :-
+      const mayUnderline = isBelowHeader && (!mayBeExport || record.raw[0] === '-');
+      const isUnderline = mayUnderline && record.quoted.length === 0 && UNDERLINE.test(record.cells.join());
+      yield isUnderline ? [record, 'underline'] : [record];
+      isBelowHeader = false;
+    } else if (mayBeExport && record.raw[0] !== '\ufeff' && (previous === undefined || keyOf(previous) <= first)) {
+      undecided = record;
+    } else {
+      yield [record, 'header'];
+      isBelowHeader = true;
+    }
+    previous = record;
+  }
+  if (undecided !== undefined) {
+    yield [undecided];
+  }
+}
+
+/** Quotes that the header lacks make a line data. */
+export function repeats({ cells, quoted, raw }: CsvRecord, { columns, text }: Header): boolean {
+  const hasNames = cells.length === columns.length && cells.every((cell, i) => nameIn(cell) === (columns[i] ?? ''));
+  return hasNames ? text.includes('"') || !quoted.includes(true) : raw.trim() === text.trim();
+}
