@@ -32,7 +32,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   releases: 'credentials json',
   rollback: 'credentials to dry-run',
   export: 'members credentials dir at service with-hidden',
-  import: 'members credentials decimal date-order dates time-zone dialect skip convert replace yes again',
+  import: 'members credentials decimal date-order dates time-zone dialect null skip convert replace yes again',
   effects: 'json credentials',
   console: 'listen join tls-cert tls-key service members credentials',
   metrics: 'listen',

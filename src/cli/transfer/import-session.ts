@@ -60,14 +60,14 @@ export class ImportSession {
    */
   static async open(options: ImportOptions): Promise<ImportSession> {
     const session = new ImportSession(options, await statusOf(options));
-    for await (const { cells, isDecoration } of session.rows(() => 'Checking the file')) {
+    for await (const { line, cells, isDecoration } of session.rows(() => 'Checking the file')) {
       if (isDecoration) {
         session.hasDecorations = true;
       } else {
-        session.conversion.survey(cells);
+        session.conversion.survey(cells, line);
       }
     }
-    const problem = session.conversion.settle();
+    const problem = await session.conversion.settle((row) => session.#problemsOf(row));
     if (problem !== undefined) {
       throw new UsageError(printable(problem));
     }
@@ -117,6 +117,13 @@ export class ImportSession {
       }
     }
     await this.#send(batch, handler);
+  }
+
+  /** A `RowCheck`. Only the members have the schema, and a preview stores nothing. */
+  async #problemsOf(row: OpenRow): Promise<readonly Problem[] | undefined> {
+    const error = await this.#attempt([], [row], { request: () => ({ replace: 'preview' }), onDone() {} });
+    const isPastSchema = error === undefined || error.code === 'DUPLICATE_KEY' || error.code === 'MESSAGE_TOO_LONG';
+    return isPastSchema ? [] : refusalIn(error)?.problems;
   }
 
   /** A refused batch is split until it fits into a message, or until the bad row is alone. */

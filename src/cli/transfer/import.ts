@@ -25,6 +25,7 @@ type Line = AdminLine<{
   dates: string[];
   'time-zone': string;
   dialect: string;
+  null: string;
   skip: string[];
   convert: string[];
   replace: boolean;
@@ -140,7 +141,16 @@ function conversionOf({ flags }: Line): ConversionOptions {
   }
   const [decimal, dateOrder] = [oneOf('decimal', 'comma', 'point'), oneOf('date-order', 'dmy', 'mdy')];
   const dialect = oneOf('dialect', 'database', 'spreadsheet');
-  return { decimal, dateOrder, dates: dateFormsOf(flags.dates ?? []), timeZone, dialect, skip, convert };
+  return {
+    decimal,
+    dateOrder,
+    dates: dateFormsOf(flags.dates ?? []),
+    timeZone,
+    dialect,
+    nullMarker: flags.null,
+    skip,
+    convert,
+  };
 }
 
 function dateFormsOf(entries: readonly string[]): Map<string, DateForm> {

@@ -5,6 +5,7 @@ import { ColumnNumbers } from './column-numbers.ts';
 import type { Conventions, Outcome } from './conventions.ts';
 import { isDateNumber } from './date-numbers.ts';
 import { dateSpellingOf } from './dates.ts';
+import { quoted } from './names.ts';
 import { type Json, type PostgresArray, parseJson, parsePostgresArray } from './nested-text.ts';
 import { numbersOf } from './numbers.ts';
 
@@ -63,23 +64,47 @@ export class Column {
 
   /** Says why a cell cannot be read, whatever the schema is. */
   objectionTo(cell: Cell): string | undefined {
-    const { dialect, isTyped } = this.#conventions;
-    if (!('text' in cell) || dialect === 'database') {
+    const { dialect, isTyped, hasEscapes, nullMarker } = this.#conventions;
+    if (!('text' in cell) || this.isMarker(cell)) {
+      return undefined;
+    }
+    if (hasEscapes && cell.text.includes('\\') && cell.text !== '\\N') {
+      return 'in a file with \\N, a backslash may be an escape; dump the table as CSV, or add --dialect database if it is text';
+    }
+    if (dialect === 'database') {
       return undefined;
     }
     if (isRounded(cell.text)) {
       return 'a spreadsheet may have dropped digits; write all of them, or add --dialect database if these are all';
     }
-    if (dialect === undefined && cell.text === '\\N') {
-      return 'that is NULL in the text format of Postgres and MySQL; dump the table as CSV, or add --dialect database if it is text';
+    if (dialect === undefined && cell.text === '\\N' && !cell.isQuoted && nullMarker === undefined) {
+      return "that is NULL in the text format of Postgres and MySQL; add --null '\\N' if it is, or --null none if it is text";
     }
     return dialect === undefined && isTyped && unescaped(cell.text) !== cell.text
       ? 'its first character may be an escape; add --dialect spreadsheet to remove it, or --dialect database to keep it'
       : undefined;
   }
 
+  isMarker(cell: Cell): boolean {
+    return 'text' in cell && !cell.isQuoted && this.#conventions.nullWords?.includes(cell.text) === true;
+  }
+
   placeOf(cell: Cell): unknown {
+    if (this.isMarker(cell)) {
+      return [null, undefined];
+    }
     return 'text' in cell ? placeFor(this.#ofCell(cell.text, cell.isQuoted)) : this.#ofJson(cell.json, true);
+  }
+
+  /** Returns the place of a cell as if all assumptions were made, and makes none. */
+  widestPlaceOf(cell: Cell): unknown {
+    const column = new Column(this.#name, this.#conventions);
+    column.#numbers = this.#numbers;
+    column.#dates = this.#dates;
+    for (const concession of ['spellings', 'utc', 'dateNumbers', 'emptyText'] as const) {
+      column.#concessions.add(concession);
+    }
+    return column.placeOf(cell);
   }
 
   /** Offers further spellings from now on. Most files need none, and they make the log longer. */
@@ -126,7 +151,7 @@ export class Column {
   }
 
   #ofCell(cell: string, isQuoted?: boolean): unknown[] {
-    const { dialect, quotesAll } = this.#conventions;
+    const { dialect, quotesAll, nullMarker, nullWords = [] } = this.#conventions;
     if (cell === '') {
       return isQuoted ? ['', ...(quotesAll || dialect === 'spreadsheet' ? [null, undefined] : [])] : this.#ofEmpty();
     }
@@ -140,8 +165,11 @@ export class Column {
       return [cell, undefined, null];
     }
     if (cell.trim() === 'null' && dialect === undefined) {
+      if (nullMarker !== undefined || (isQuoted && (!quotesAll || nullWords.length > 0))) {
+        return [cell, null];
+      }
       this.#note(
-        'has the word null, which is read as null where that is allowed. If it is text, import again with --replace and --dialect database.',
+        `has the word null, which is read as null where that is allowed. If it is text, import again with --replace and --null ${quoted(nullWords[0] ?? 'none')}.`,
       );
     }
     return cell === 'NULL' ? [cell, null, undefined] : this.#ofText(cell);

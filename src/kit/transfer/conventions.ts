@@ -25,6 +25,12 @@ export interface Conventions {
   readonly quotesAll?: boolean | undefined;
   /** Whether each number with a fraction or an exponent was a float, however many digits it has. */
   readonly hasFloats?: boolean | undefined;
+  /** The words that are a missing value in every column, unless they are in quotes. */
+  readonly nullWords?: readonly string[];
+  /** The word that the operator has named for that, or `none`. */
+  readonly nullMarker?: string | undefined;
+  /** Whether a backslash may begin an escape, as in the text format of Postgres and MySQL. */
+  readonly hasEscapes?: boolean;
   readonly decimal?: DecimalMark;
   readonly dateOrder?: DateOrder | undefined;
   readonly timeZone?: string | undefined;

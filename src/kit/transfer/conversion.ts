@@ -5,12 +5,14 @@ import { type Cell, Column } from './column.ts';
 import type { Conventions, DateForm } from './conventions.ts';
 import { identityOf } from './identity.ts';
 import { adviceForName, fieldsFor, fieldsIn, quoted, strayFieldIn, UNNAMED } from './names.ts';
+import { NullMarker, type Verdict } from './null-marker.ts';
 
 /** The cells of a row, by their names in the file. */
 export type Cells = ReadonlyMap<string, Cell>;
 
 /** What the operator says about a file. Columns have the names of the file, or those of their fields. */
-export interface ConversionOptions extends Pick<Conventions, 'dialect' | 'decimal' | 'dateOrder' | 'timeZone'> {
+export interface ConversionOptions
+  extends Pick<Conventions, 'dialect' | 'decimal' | 'dateOrder' | 'timeZone' | 'nullMarker'> {
   readonly skip?: readonly string[] | undefined;
   readonly convert?: readonly string[] | undefined;
   readonly dates?: ReadonlyMap<string, DateForm> | undefined;
@@ -25,6 +27,9 @@ export interface FileTraits {
   hasByteOrderMark?: boolean;
   hasUnnamedColumn?: boolean;
 }
+
+/** Asks the table about a row without storing it. Returns its problems, or undefined if the schema fails without naming any. */
+export type RowCheck = (row: OpenRow) => Promise<readonly Problem[] | undefined>;
 
 /** A cell with its field and column. */
 interface Entry {
@@ -43,6 +48,7 @@ const EXAMPLES = new Map<unknown, string>([
   ['boolean', 'true or false'],
   ['date', '2026-01-31 or 2026-01-31T18:00:00Z'],
 ]);
+const LIKE_NULL = /^(?:#?N\/?A|null|none|nil|\\N|[-.?])$/i;
 const MAX_COLUMNS = 10_000;
 
 /** Converts the rows of one file for one table, and explains why the table refuses one. */
@@ -59,12 +65,13 @@ export class Conversion {
   /** The columns share these as their prototype, because they are complete only after the survey. */
   readonly #conventions: Conventions;
   readonly #unseen: Set<string>;
+  readonly #nullMarker = new NullMarker<Cells>();
   #hasEmptyText: boolean = false;
   #hasPostgresTime: boolean = false;
   #latest: { readonly names: readonly string[]; readonly fields: readonly string[] } = { names: [], fields: [] };
 
   constructor(tableName: string, table: ImportStatus, options: ConversionOptions, traits: FileTraits) {
-    const { decimal, dateOrder, timeZone, skip = [], convert = [], dates } = options;
+    const { decimal, dateOrder, timeZone, nullMarker, skip = [], convert = [], dates } = options;
     this.#tableName = tableName;
     this.#table = table;
     this.#options = options;
@@ -72,13 +79,27 @@ export class Conversion {
     this.#fields = fieldsIn(table);
     this.convert = [...new Set([...convert, ...fieldsFor(convert, this.#fields)])];
     this.#unseen = new Set([...skip, ...convert, ...(dates?.keys() ?? [])]);
-    this.#conventions = { decimal, dateOrder, timeZone, isTyped: table.hasValidator, hidden: table.checks!.hidden };
+    const nullWords = nullMarker && nullMarker !== 'none' ? [nullMarker] : [];
+    this.#conventions = {
+      decimal,
+      dateOrder,
+      timeZone,
+      nullMarker,
+      nullWords,
+      isTyped: table.hasValidator,
+      hidden: table.checks!.hidden,
+    };
   }
 
   /** Must see every row before `settle`. */
-  survey(cells: Cells): void {
-    for (const { column, cell } of this.#entriesOf(cells)) {
-      column.survey(cell);
+  survey(cells: Cells, line: number): void {
+    for (const { name, column, cell } of this.#entriesOf(cells)) {
+      if ('text' in cell) {
+        this.#nullMarker.survey(name, cell.text, cell.isQuoted === true, line, cells);
+      }
+      if (!column.isMarker(cell)) {
+        column.survey(cell);
+      }
     }
     for (const cell of cells.values()) {
       this.#hasEmptyText ||= 'text' in cell && cell.text === '' && cell.isQuoted === true;
@@ -87,7 +108,7 @@ export class Conversion {
   }
 
   /** Ends the survey. Returns a problem with the options, if there is one. */
-  settle(): string | undefined {
+  async settle(check: RowCheck): Promise<string | undefined> {
     const { isJson, hasByteOrderMark, quotesAll } = this.#traits;
     // Neither a spreadsheet nor an export writes "", and no database writes a byte order mark.
     const isDump = (this.#hasEmptyText && !quotesAll) || (this.#hasPostgresTime && !hasByteOrderMark);
@@ -105,7 +126,7 @@ export class Conversion {
     }
     const [unseen] = this.#latest.names.length > 0 ? this.#unseen : [];
     return unseen === undefined
-      ? undefined
+      ? await this.#settleNull(check)
       : `the file has no column '${unseen}'${didYouMean(unseen, this.#latest.names) || '; remove it from --skip, --convert or --dates'}`;
   }
 
@@ -190,6 +211,40 @@ export class Conversion {
     return [this.#tableName, ...path].some((step) => this.#table.checks!.hidden.includes(step));
   }
 
+  async #settleNull(check: RowCheck): Promise<string | undefined> {
+    const { nullMarker, dialect } = this.#options;
+    if (nullMarker === undefined) {
+      const decision = await this.#nullMarker.decide(this.#conventions, (...trial) => this.#verdictOn(check, ...trial));
+      if (typeof decision === 'string') {
+        return decision;
+      }
+      Object.assign(this.#conventions, { nullWords: decision.words });
+      for (const note of decision.notes) {
+        this.#notes.add(note);
+      }
+    } else if (this.#traits.isJson) {
+      return '--null is only for CSV, because JSON has its own null; remove it';
+    }
+    const hasEscapes = this.#conventions.nullWords!.includes('\\N') && dialect === undefined;
+    Object.assign(this.#conventions, { hasEscapes });
+    return undefined;
+  }
+
+  /** The rest of the row is the real one, because it may choose the variant of a union. */
+  async #verdictOn(check: RowCheck, cells: Cells, name: string, value: unknown): Promise<Verdict> {
+    const entries = this.#entriesOf(cells);
+    const { field } = entries.find((entry) => entry.name === name)!;
+    const row = Object.fromEntries(entries.map((each) => [each.field, each.column.widestPlaceOf(each.cell)]));
+    const own = (await check({ ...row, [field]: [value] }))?.filter(({ path }) => path[0] === field);
+    if (own === undefined || own.length === 0) {
+      return own === undefined ? 'unknown' : 'kept';
+    }
+    // A schema that turns NA into 'na' does take text.
+    const isOfType = ({ kind, text }: Problem): boolean =>
+      kind === 'changed' ? /^[^'"]/.test(text) : kind === 'refused' || kind === 'unfit';
+    return own.every(isOfType) ? 'refused' : 'unknown';
+  }
+
   #sentenceFor({ path, kind, text }: Problem, entry: Entry | undefined): string {
     const message = text || 'the schema refuses it';
     if (entry === undefined) {
@@ -219,8 +274,9 @@ export class Conversion {
     if (kind === 'changed' && this.convert.includes(field)) {
       return 'Even --convert does not let a schema change the type; write the value that is meant';
     }
-    if (isEmpty || value === null) {
-      const start = 'Write a value, or make the field nullable';
+    if (isEmpty || value === null || column.isMarker(cell)) {
+      const ofMarker = column.isMarker(cell) ? 'That is a missing value in this file, unless it is in quotes. ' : '';
+      const start = `${ofMarker}Write a value, or make the field nullable`;
       if (kind === 'changed') {
         return `${start}. If the field has a default that is meant, add ${convert}`;
       }
@@ -234,7 +290,11 @@ export class Conversion {
       return `Write bytes as \\x00ff or X'00ff'; in SQLite, select nullif(quote(${name}), 'NULL')`;
     }
     const type = /(?:expected|must be an?) (\w+)/.exec(text)?.[1]?.toLowerCase();
-    return EXAMPLES.has(type) ? `Write it as ${EXAMPLES.get(type)}` : undefined;
+    const isLikeNull = 'text' in cell && !cell.isQuoted && LIKE_NULL.test(cell.text) && !this.hides(path);
+    const ofNull = isLikeNull
+      ? `. If it is a missing value, the field must allow that; add --null ${quoted(cell.text)}`
+      : '';
+    return EXAMPLES.has(type) ? `Write it as ${EXAMPLES.get(type)}${ofNull}` : undefined;
   }
 
   #unknown(path: Path, name: string): string {

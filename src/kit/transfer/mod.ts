@@ -8,6 +8,7 @@
  *
  *     conversion.ts   the rows of one file, and why one is refused, with names.ts, identity.ts and long-row.ts
  *     column.ts       the readings of a cell, with column-dates.ts, column-numbers.ts and nested-text.ts
+ *     null-marker.ts  the word that stands for a missing value in a file
  *     cells.ts        the spelling of an export
  */
 export { nameIn } from './cells.ts';

@@ -17,7 +17,9 @@ describe('An assumption about a file', () => {
 
   it('is not made for the NULL of a dump in text format', async () => {
     const [field, file] = [z.string().nullable(), csvOf(['\\N'], '\t')];
-    assert.deepEqual(await afterAdvice(field, file, /dump the table as CSV/, { dialect: 'database' }), ['\\N']);
+    assert.deepEqual(await afterAdvice(field, file, /--null none/, { nullMarker: 'none' }), ['\\N']);
+    assert.deepEqual(await afterAdvice(field, file, /--null '\\N'/, { nullMarker: '\\N' }), [null]);
+    assert.deepEqual(await imported(field, file, { dialect: 'database' }), ['\\N']);
   });
 });
 
