@@ -84,6 +84,10 @@ describe('aeron import and aeron export', () => {
     assert.match(unconfirmed, /pin: \(hidden\) -> \(hidden\).*cents: -1n -> 777n.*add --yes/s);
     assert.doesNotMatch(unconfirmed, /secret/);
     assert.match(await outputOf(aeron(`${replacing} --yes`)), /Replaced 1 row and added 0 rows/);
+    writeFileSync(join(dir, 'forms.csv'), ',id,cents,at\n7,2,(5),46053\n');
+    const forms = `import orders ~/forms.csv --replace --members ${members} --skip unnamed --null none --dates at=`;
+    assert.match(await outputOf(aeron(`${forms}excel`), 1), /--dates has 'at=excel'/);
+    assert.match(await outputOf(aeron(`${forms}serial1900`), 1), /-2n -> -5n.* -> .*2026-01-31T00:00/s);
     const changes = await outputOf(aeron(`history ${survivor} orders.get(1).cents`));
     assert.match(changes, /aeron:import.*777n/s);
     const history = await outputOf(aeron(`history ${survivor} --limit 3`));
