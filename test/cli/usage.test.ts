@@ -25,7 +25,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   'cluster-tool': 'json watch credentials',
   new: 'template',
   target: 'backup origin credentials data',
-  dev: 'members port listen console origins reset name',
+  dev: 'members port listen console origins reset inspect inspect-port name',
   call: 'members credentials user key timeout json',
   build: 'out name rules',
   deploy: 'credentials dry-run yes no-compare service name rules',
@@ -50,9 +50,9 @@ const FLAGS: Readonly<Record<string, string>> = {
   gateway:
     'listen service origins responses deadline tls-cert tls-key jwt-keys jwt-issuer jwt-audience jwt-claims allow-anonymous authenticate credentials',
   state: 'at search limit offset service members credentials json',
-  history: 'from to limit before call service members credentials messages schema session json',
+  history: 'from to limit before call inspect inspect-port service members credentials messages schema session json',
   'what-if': 'from to limit service json',
-  'verify-determinism': 'service',
+  'verify-determinism': 'service egress schema',
   sbe: 'ts-imports rules',
 };
 

@@ -12,7 +12,7 @@ const NAMES_OF_CLIENT = new Set(['follow', 'on', 'close', 'closed', 'then', 'toJ
 const HANDLER_FIELDS = { access: true, when: true, input: true, output: true, rejections: true, handle: true };
 const TOPIC_FIELDS = { access: true, when: true, history: true };
 /** See `encoding/log-rules.ts`. */
-const STRICTNESS: readonly number[] = [4, 5, 6, 7];
+const STRICTNESS: readonly number[] = [4, 5, 6, 7, 8];
 
 /** @throws AeronError INVALID_DEFINITION */
 export function checkDefinition(service: AnyService): void {

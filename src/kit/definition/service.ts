@@ -53,7 +53,7 @@ export interface Definition<
    */
   readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
   /**
-   * Which rules of aeron-ts refuse a call, from 4 to 7. By default, a new cluster enforces all, and an upgraded one keeps its own and
+   * Which rules of aeron-ts refuse a call, from 4 to 8. By default, a new cluster enforces all, and an upgraded one keeps its own and
    * warns of the others. It affects results, so change it like a handler. See docs/reference/compatibility.md.
    */
   readonly strictness?: number | undefined;

@@ -214,7 +214,11 @@ export class Conversion {
   async #settleNull(check: RowCheck): Promise<string | undefined> {
     const { nullMarker, dialect } = this.#options;
     if (nullMarker === undefined) {
-      const decision = await this.#nullMarker.decide(this.#conventions, (...trial) => this.#verdictOn(check, ...trial));
+      const decision = await this.#nullMarker.decide(
+        this.#conventions,
+        this.#table.checks?.refusesUnclearNull === true,
+        (...trial) => this.#verdictOn(check, ...trial),
+      );
       if (typeof decision === 'string') {
         return decision;
       }

@@ -23,7 +23,13 @@ const Order = z.object({
 });
 
 /** A mock cluster with the table 'rows'. */
-export function mockTable(schema: object = Order, limits = {}, hidden: string[] = [], topics = {}) {
+export function mockTable(
+  schema: object = Order,
+  limits = {},
+  hidden: string[] = [],
+  topics = {},
+  strictness?: number,
+) {
   const rows = table(schema as (row: Row) => Row, { key: 'id' });
   const mock = mockCluster(
     defineService({
@@ -31,6 +37,7 @@ export function mockTable(schema: object = Order, limits = {}, hidden: string[] 
       limits,
       hidden,
       topics,
+      strictness,
       state: () => ({ rows }),
       commands: {
         add: (state, row: Row) => void state.rows.insert(row),

@@ -136,7 +136,7 @@ describe('the strictness of a log', () => {
 
   it('must be one that exists', () => {
     for (const strictness of [3, 9, 6.5, '7', true]) {
-      assert.throws(() => shop({ strictness }), /strictness of service 'shop' is .*; use a number from 4 to 7/);
+      assert.throws(() => shop({ strictness }), /strictness of service 'shop' is .*; use a number from 4 to 8/);
     }
   });
 });

@@ -1,6 +1,6 @@
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Context, isTableTopic, Rejection } from '../../definition/mod.ts';
-import { hasRule, type LogFormat } from '../../encoding/mod.ts';
+import { hasRule, type LogFormat, type LogRules } from '../../encoding/mod.ts';
 import { storeOf, type TableStore, type Tables, type TableView } from '../../table/mod.ts';
 import { refusalOf } from './access.ts';
 import { type Run, runsOf } from './handlers.ts';
@@ -36,6 +36,8 @@ export interface ImportStatus {
     readonly outline: readonly DeclaredObject[];
     /** The topics on which handlers may publish the rows, unless the table has a `tableTopic`. */
     readonly topics: readonly string[];
+    /** Set from strictness 8. Files that older clusters have taken keep working there. */
+    readonly refusesUnclearNull?: true;
   };
 }
 
@@ -43,7 +45,7 @@ export interface ImportStatus {
 interface ImportHost {
   readonly service: AnyService;
   readonly format: LogFormat;
-  readonly state: { readonly tables: Tables };
+  readonly state: { readonly tables: Tables; readonly rules: LogRules };
   readonly releases: { wantedMs: number };
 }
 
@@ -101,7 +103,8 @@ export class Imports {
     const status = { key: store.primary.fields, fields, hasValidator, marks: this.marks };
     const { hidden = [], topics: all = {} } = this.#host.service;
     const topics = isTableTopic(all[store.field!]) ? [] : Object.keys(all).filter((name) => !isTableTopic(all[name]));
-    return this.#isChecked ? { ...status, checks: { hidden, outline: outlineOf(store), topics } } : status;
+    const strict = this.#host.state.rules.enforces('unclearNulls') && { refusesUnclearNull: true as const };
+    return this.#isChecked ? { ...status, checks: { hidden, outline: outlineOf(store), topics, ...strict } } : status;
   }
 
   /** Returns the mark, which thereby becomes part of the digest that members compare. */
