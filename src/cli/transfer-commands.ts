@@ -44,7 +44,7 @@ export const TRANSFER_COMMANDS: readonly Command[] = [
         'what wrote a CSV file, which decides about empty cells and apostrophes: database or spreadsheet',
         'writer',
       ),
-      null: text('the word for a missing value in a CSV file, such as NULL or NA, or none', 'word'),
+      null: text('the words for a missing value in a CSV file, such as NULL or NULL,NA; or none', 'words'),
       skip: list('leaves out these columns', 'columns'),
       convert: list(
         'lets the values of these columns be rounded, adjusted by the schema, or get defaults for NULL',

@@ -1,7 +1,7 @@
 import { show } from '../../kit/encoding/mod.ts';
 import type { ImportStatus } from '../../kit/host/mod.ts';
 import { type Cell, type FileTraits, UNNAMED } from '../../kit/transfer/mod.ts';
-import { repeats, withDecorations } from './csv-decoration.ts';
+import { resembles, withDecorations } from './csv-decoration.ts';
 import { findHeader, type Header, MAX_HEADER_LINE } from './csv-header.ts';
 import { type CsvRecord, recordsOf } from './csv-records.ts';
 import { RowIndex } from './row-index.ts';
@@ -39,8 +39,12 @@ export async function* csvRows(
       if (traits.hasUnnamedColumn && !skip.includes(UNNAMED)) {
         index.check(record);
       }
-      if (mayBeExport && repeats(record, header)) {
-        note(`Line ${line} equals the header, and is read as a row because it is in key order, as in an export.`);
+      if (resembles(record, header)) {
+        if (!mayBeExport && table.checks?.refusesUnclear) {
+          const advice = 'split the file there, or quote its cells if it is a row';
+          throw new LineError(line, `it has the names of the header, in another spelling or order; ${advice}`);
+        }
+        note(`Line ${line} has the names of the header, and is read as a row. If it is none, delete that row.`);
       }
       yield { line, cells: cellsOf(record, header) };
       continue;

@@ -91,7 +91,7 @@ async function insert(options: ImportOptions, { flags }: Line, progress: Transfe
   const earlier = importer.skipped > 0 ? ` Skipped ${rowsText(importer.skipped)} that an earlier run imported.` : '';
   console.log(printable(`Imported ${rowsText(importer.added)} into '${options.table}'.${earlier}`));
   if (importer.added === 0 && importer.skipped > 0) {
-    note('If those rows were deleted and should come back, add --again.');
+    note('If those rows were deleted and should come back, add --again. To read them with other flags, add --replace.');
   }
   return 0;
 }

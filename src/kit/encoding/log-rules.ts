@@ -14,8 +14,8 @@ const REFUSALS = {
   longRanges: 7,
   /** A call must not add more than `maxStateLength` to tables, even if it removes the rows again. */
   temporaryGrowth: 7,
-  /** `aeron import` stops at a word that may be text or a null marker. */
-  unclearNulls: 8,
+  /** `aeron import` stops at a word that may be text or a null marker, and at a row that may be a header. */
+  unclearImports: 8,
 } as const satisfies Record<string, LogFormat>;
 
 export type Refusal = keyof typeof REFUSALS;

@@ -25,7 +25,8 @@ export class ColumnDates {
   readonly #conventions: Conventions;
   /** The orders for which the column has a cell that the other one cannot read. */
   readonly #orders = new Set<DateOrder>();
-  readonly #units = new Set<ReturnType<typeof evidentUnitOf>>();
+  /** The first number that suggests each unit, or none. */
+  readonly #units = new Map<ReturnType<typeof evidentUnitOf>, string>();
   /** Whether a date with a two-digit year shows that the month is first. */
   #hasShortMdy: boolean = false;
   #hasFractions: boolean = false;
@@ -38,9 +39,8 @@ export class ColumnDates {
   /** Must see all trimmed cells before one is read. */
   survey(text: string): void {
     if (isDateNumber(text)) {
-      if (!this.#units.has(undefined)) {
-        this.#units.add(evidentUnitOf(text));
-      }
+      const unit = evidentUnitOf(text);
+      this.#units.set(unit, this.#units.get(unit) ?? text);
       this.#hasFractions ||= /[.,]0*[1-9]/.test(text);
     } else if (/^\d\d?[-/.]/.test(text)) {
       const long = dateSpellingOf(text);
@@ -57,6 +57,16 @@ export class ColumnDates {
     const unit = this.#evidentUnit;
     const meaning = unit === 'yyyymmdd' ? 'year, month and day' : `${unit} since 1970`;
     return `has numbers for dates, which are read as ${meaning}. If they are not, import again with --replace and --dates.`;
+  }
+
+  /** What the operator has to know if a number suggests another unit than the one that they have named. */
+  get doubt(): string | undefined {
+    const named = this.#conventions.dateForm?.unit;
+    const other = DATE_UNITS.find((unit) => named !== undefined && unit !== named && this.#units.has(unit));
+    return (
+      other &&
+      `has numbers that look like ${other}, which are read as ${named}. If that is wrong, correct them and import again with --replace.`
+    );
   }
 
   read(text: string, assumes: Assumptions): Outcome {
@@ -81,6 +91,15 @@ export class ColumnDates {
 
   #ofNumber(text: string, assumes: Assumptions): Outcome {
     const unit = this.#conventions.dateForm?.unit ?? (assumes.unit ? this.#evidentUnit : undefined);
+    const likely =
+      DATE_UNITS.find((each) => each === evidentUnitOf(text)) ?? DATE_UNITS.find((each) => this.#units.has(each));
+    const odd = [...this.#units].find(([each]) => each !== likely)?.[1];
+    if (unit === undefined && likely !== undefined && odd !== undefined) {
+      const shown = this.#conventions.hidden?.length ? 'another number' : odd;
+      return refused(
+        `The column has dates as ${likely}, but ${shown} does not look like one. Correct that, or add ${this.#flag(likely)} if it is right`,
+      );
+    }
     if (unit === undefined) {
       return refused(
         `If it is a date, say what it counts: add ${this.#flag('serial1900')} for the days of a spreadsheet (serial1904 in its ` +
@@ -89,7 +108,9 @@ export class ColumnDates {
     }
     const date = dateOfNumber(text, unit, this.#hasFractions);
     return date === undefined
-      ? refused(`It is out of range for ${this.#flag(unit)}; name another form, or write the date as 2026-01-31`)
+      ? refused(
+          `It is out of range for ${this.#flag(unit)}; write the date as 2026-01-31, or import again with --replace and another form`,
+        )
       : this.#momentOf(date, 'dmy', false);
   }
 
@@ -142,7 +163,7 @@ export class ColumnDates {
   }
 
   get #evidentUnit(): DateUnit | undefined {
-    const units = [...this.#units].filter((unit) => unit !== 'secondsOrHours');
+    const units = [...this.#units.keys()].filter((unit) => unit !== 'secondsOrHours');
     return units.length === 1 && (units[0] === 'seconds' || this.#units.size === 1) ? units[0] : undefined;
   }
 

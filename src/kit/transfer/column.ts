@@ -291,6 +291,10 @@ export class Column {
   }
 
   #dateIn(text: string): Outcome {
+    const { doubt } = this.#dates;
+    if (doubt !== undefined) {
+      this.#note(doubt);
+    }
     return this.#dates.read(text, { utc: this.#concessions.has('utc'), unit: this.#concessions.has('dateNumbers') });
   }
 

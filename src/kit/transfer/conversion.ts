@@ -79,7 +79,7 @@ export class Conversion {
     this.#fields = fieldsIn(table);
     this.convert = [...new Set([...convert, ...fieldsFor(convert, this.#fields)])];
     this.#unseen = new Set([...skip, ...convert, ...(dates?.keys() ?? [])]);
-    const nullWords = nullMarker && nullMarker !== 'none' ? [nullMarker] : [];
+    const nullWords = nullMarker && nullMarker !== 'none' ? nullMarker.split(',') : [];
     this.#conventions = {
       decimal,
       dateOrder,
@@ -216,7 +216,7 @@ export class Conversion {
     if (nullMarker === undefined) {
       const decision = await this.#nullMarker.decide(
         this.#conventions,
-        this.#table.checks?.refusesUnclearNull === true,
+        this.#table.checks?.refusesUnclear === true,
         (...trial) => this.#verdictOn(check, ...trial),
       );
       if (typeof decision === 'string') {
@@ -296,7 +296,7 @@ export class Conversion {
     const type = /(?:expected|must be an?) (\w+)/.exec(text)?.[1]?.toLowerCase();
     const isLikeNull = 'text' in cell && !cell.isQuoted && LIKE_NULL.test(cell.text) && !this.hides(path);
     const ofNull = isLikeNull
-      ? `. If it is a missing value, the field must allow that; add --null ${quoted(cell.text)}`
+      ? `. If it is a missing value, and the field allows that, add --null ${quoted(cell.text)}`
       : '';
     return EXAMPLES.has(type) ? `Write it as ${EXAMPLES.get(type)}${ofNull}` : undefined;
   }

@@ -39,7 +39,7 @@ export function evidentUnitOf(text: string): DateUnit | 'secondsOrHours' | undef
  */
 export function dateOfNumber(text: string, unit: DateUnit, hasTimes: boolean): DateSpelling | undefined {
   if (unit === 'yyyymmdd') {
-    return dayIn(text);
+    return dayIn(text.replace(/\.0+$/, '')); // pandas writes a column with gaps as floats.
   }
   const [, sign, whole, fraction = ''] = NUMBER.exec(text) ?? [];
   if (unit === 'seconds' || unit === 'milliseconds') {

@@ -61,15 +61,24 @@ describe('A number for a date', () => {
   });
 
   it('needs --dates unless all rows suggest the same unit', async () => {
-    const refusal = /line 2: .*--dates b=seconds.*milliseconds and yyyymmdd/;
     for (const [cells, form, values] of [
       [['1769882400', '-86400'], 'seconds', [EVENING, new Date('1969-12-31')]],
       [['1769882400000', '1769882400'], 'milliseconds', [EVENING, new Date(1769882400)]],
       [['2026013118'], 'seconds', [new Date(2026013118000)]],
       [['20260131', '99991231'], 'yyyymmdd', [DAY, new Date('9999-12-31')]],
     ] as const) {
+      const refusal = RegExp(`line 2: .*${cells[1] ?? ''}.*--dates b=${form}`);
       assert.deepEqual(await afterAdvice(z.date(), csvOf(cells), refusal, dates(form)), values);
     }
+  });
+
+  it('is refused or noted if it does not fit the others', async () => {
+    const file = csvOf(['20260131', '20260132']);
+    await assert.rejects(imported(z.date(), file), /dates as yyyymmdd, but 20260132 does not look like one/);
+    const { load, notes } = mockTable(withField(z.date()));
+    await load(file, dates('seconds'));
+    assert.match(notes.join(), /look like yyyymmdd, which are read as seconds/);
+    assert.deepEqual(await imported(z.date(), csvOf(['20260131.0']), dates('yyyymmdd')), [DAY]);
   });
 
   it('needs the date system of a spreadsheet', async () => {

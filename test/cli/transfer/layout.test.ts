@@ -78,7 +78,7 @@ describe('A line that is not data', () => {
       }
       await target.load(source.save('csv'));
       assert.deepEqual(target.rows(), source.rows());
-      assert.match(target.notes.join(), /Line 3 equals the header/);
+      assert.match(target.notes.join(), /Line 3 has the names of the header/);
     }
   });
 
@@ -114,5 +114,22 @@ describe('A first column without a name', () => {
       'x',
       'y',
     ]);
+  });
+});
+
+describe('A file whose layout would change its values', () => {
+  const Named = z.object({ id: z.string(), b: z.string() });
+
+  it('is refused at a header in another spelling or order, unless that is in quotes', async () => {
+    for (const line of ['ID,B', 'b,id']) {
+      await assert.rejects(mockTable(Named).load(`id,b\na,x\n${line}\n`), /line 3: it has the names of the header/);
+    }
+    const { load, rows } = mockTable(Named);
+    await load('id,b\n"b","id"\n');
+    assert.deepEqual(rows(), [{ id: 'b', b: 'id' }]);
+  });
+
+  it('is refused if its columns are aligned, as psql prints them', async () => {
+    await assert.rejects(mockTable(Named).load(' id  | b\n-----+---\n a   | x\n'), /line 2: the columns are aligned/);
   });
 });

@@ -57,6 +57,10 @@ describe('The null marker of a file', () => {
     assert.deepEqual(rows(), []);
   });
 
+  it('may be a list', async () => {
+    assert.deepEqual(await imported(text, csvOf(['NA', 'NULL', 'DE']), { nullMarker: 'NULL,NA' }), [null, null, 'DE']);
+  });
+
   it('is text with a note there, in a cluster with an earlier strictness', async () => {
     const { load, rows, notes } = mockTable(z.object({ id: z.string(), b: text }), {}, [], {}, 7);
     await load('id,b\n1,NA\n');

@@ -37,7 +37,7 @@ export interface ImportStatus {
     /** The topics on which handlers may publish the rows, unless the table has a `tableTopic`. */
     readonly topics: readonly string[];
     /** Set from strictness 8. Files that older clusters have taken keep working there. */
-    readonly refusesUnclearNull?: true;
+    readonly refusesUnclear?: true;
   };
 }
 
@@ -103,7 +103,7 @@ export class Imports {
     const status = { key: store.primary.fields, fields, hasValidator, marks: this.marks };
     const { hidden = [], topics: all = {} } = this.#host.service;
     const topics = isTableTopic(all[store.field!]) ? [] : Object.keys(all).filter((name) => !isTableTopic(all[name]));
-    const strict = this.#host.state.rules.enforces('unclearNulls') && { refusesUnclearNull: true as const };
+    const strict = this.#host.state.rules.enforces('unclearImports') && { refusesUnclear: true as const };
     return this.#isChecked ? { ...status, checks: { hidden, outline: outlineOf(store), topics, ...strict } } : status;
   }
 
