@@ -89,7 +89,9 @@ const MODULES: Readonly<Record<string, Module>> = {
   },
   replay: { imports: [...BASE, 'client', 'archive/server', 'cluster/codecs', 'cluster/files', 'cluster/service'] },
   'replay/worker': { imports: REPLAY_TOOL, access: 'node' },
-  'replay/determinism': { imports: [...REPLAY_TOOL, 'archive/server', 'client', 'cluster/codecs', 'kit/codecs'] },
+  'replay/determinism': {
+    imports: [...REPLAY_TOOL, 'archive/server', 'client', 'cluster/codecs', 'cluster/files', 'kit/codecs'],
+  },
   observe: {
     imports: [
       'platform',

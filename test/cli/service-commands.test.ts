@@ -193,6 +193,7 @@ describe('aeron verify-determinism', () => {
       startPosition: 0,
       positions: [96, 192],
       applied: [],
+      timers: { checkedCount: 0, uncheckedCount: 0, offerCount: 0 },
       lastState: [],
       lastRecordedState: [],
       states: [{ logPosition: 96, checksum: 1 }],

@@ -1,4 +1,4 @@
-/** The port of `StockService.java`. The variable MISTAKE plants one in the `state`, the `reply` or the `snapshot`. */
+/** The port of `StockService.java`. The variable MISTAKE plants one in the `state`, the `reply`, the `snapshot` or the `timer`. */
 import { AtomicBuffer, type Cluster, type ClusteredService, readSnapshot, sendReply, writeSnapshot } from 'aeron-ts';
 
 const { MISTAKE } = process.env;
@@ -23,10 +23,13 @@ export default function stock(): ClusteredService {
         }
       });
     },
-    onSessionMessage(session, _timestamp, buffer, offset, length) {
+    onSessionMessage(session, timestamp, buffer, offset, length) {
       const [kind, value = ''] = buffer.getStringWithoutLength(offset, length).split(' ');
       if (kind === 'price') {
         price = Number(value);
+        while (!cluster.scheduleTimer(BigInt(price), timestamp + (MISTAKE === 'timer' ? 60_000n : 1n))) {
+          cluster.idleStrategy.idle(0);
+        }
         return;
       }
       if (!sales.has(value)) {

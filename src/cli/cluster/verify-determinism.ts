@@ -53,6 +53,7 @@ export async function verifyDeterminism(
   // The kit writes the snapshots, and its members compare their results themselves.
   if (service.serviceArguments === undefined) {
     await checks.replies(first, report);
+    checks.timers(report);
     await checks.restores(first, report, isRepeatable, hasSameSnapshots);
   }
   for (const other of others) {
@@ -162,6 +163,28 @@ class Checks {
           `not compared: ${unrecordedCount} replies that were not recorded, and ${outsideCount} outside this log`,
         );
       }
+    }
+  }
+
+  timers({ timers }: DetailedReport): void {
+    if (timers === undefined) {
+      console.log('not compared: the timers, because the member has several services');
+      return;
+    }
+    const { checkedCount, uncheckedCount, offerCount, difference } = timers;
+    if (difference !== undefined) {
+      const { id, time, deadline } = difference;
+      const own = deadline === undefined ? 'has not scheduled it' : `has scheduled it for ${deadline}`;
+      this.#differs(`timer ${id} has expired in the log at cluster time ${time}, but the service ${own}`);
+    } else if (checkedCount > 0) {
+      console.log(
+        `same: ${checkedCount} expired timers, which the service has scheduled for that time or an earlier one`,
+      );
+    }
+    if (uncheckedCount + offerCount > 0) {
+      console.log(
+        `not compared: ${uncheckedCount} timers from before the replay, and ${offerCount} messages to the cluster`,
+      );
     }
   }
 

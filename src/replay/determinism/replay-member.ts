@@ -1,10 +1,12 @@
 import { AeronError, AgentTerminationError, AtomicBuffer, crc32c, findOption } from '../../agrona/internal.ts';
+import { ClusterMarkFile } from '../../cluster/files/mod.ts';
 import { type GivenServiceOptions, SERVICE_OPTIONS } from '../../cluster/service/mod.ts';
 import { MessageHeaderDecoder, SnapshotPageDecoder } from '../../kit/codecs/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { loadService, type ServiceModule } from '../../threads/mod.ts';
 import { LogCopy, MemberFiles, type SavedService } from '../mod.ts';
 import { ReplyComparison, type ReplyReport } from './recorded-replies.ts';
+import { TimerCheck, type TimerReport } from './timer-check.ts';
 
 const MAX_KEPT_LENGTH = 64 * 1024;
 const MAX_KEPT_PAGES_LENGTH = 32 * 1024 * 1024;
@@ -71,6 +73,8 @@ export interface DetailedReport extends ReplayReport {
   readonly loadedSum: number | undefined;
   readonly saved: SavedState | undefined;
   readonly replies: ReplyReport | undefined;
+  /** Undefined for a member with several services, each of which gets the timers of all. */
+  readonly timers: TimerReport | undefined;
 }
 
 /**
@@ -149,8 +153,12 @@ function replay(
   const [positions, applied, inputs, outputs]: [number[], number[], number[], number[]] = [[], [], [], []];
   const states: StateAt[] = [];
   const replies = egress && new ReplyComparison();
+  const timers = new TimerCheck(startPosition === 0);
+  const isAlone =
+    ClusterMarkFile.findServiceMarkFiles(platform, member.clusterDir).length <= 1 &&
+    member.entries.every(({ serviceId }) => serviceId < 1);
   let output = new Digest();
-  let input: Uint8Array | undefined;
+  let input: AtomicBuffer | undefined;
   let lastInput: Uint8Array = new Uint8Array();
   // Errors thrown by the service are part of its behaviour, and are compared as well. The advice comes once per process.
   const onError = (error: unknown) => {
@@ -167,11 +175,15 @@ function replay(
   const copy: LogCopy = new LogCopy(platform, member, service, onError, startPosition, {
     from,
     onFrame(content) {
-      input = content;
+      input = content && AtomicBuffer.copyOf(content);
+      input && timers.onEntry(input);
       lastInput = content ?? lastInput;
       output = new Digest();
     },
-    onOutput: (buffer, offset, length) => output.add(buffer, offset, length),
+    onOutput(buffer, offset, length) {
+      output.add(buffer, offset, length);
+      timers.onOutput(buffer, offset);
+    },
     onReply(buffer, offset, length) {
       output.add(buffer, offset, length);
       replies?.add(copy.cluster.logPosition, buffer, offset, length);
@@ -184,7 +196,7 @@ function replay(
     const loadedSum = from && takeState().sum;
     while (copy.position < endPosition && copy.step()) {
       positions.push(copy.position);
-      inputs.push(input === undefined ? 0 : crc32c().compute(AtomicBuffer.copyOf(input), 0, input.length));
+      inputs.push(input === undefined ? 0 : crc32c().compute(input, 0, input.capacity));
       outputs.push(output.checksum);
       if (cluster.logPosition === copy.position) {
         applied.push(copy.position);
@@ -218,6 +230,7 @@ function replay(
       stateLength: state.length,
       stateSum: state.sum,
       loadedSum,
+      timers: isAlone ? timers.report : undefined,
       saved: state.all && { container: copy.containerState, messages: state.all, sum: state.sum },
       replies: replies?.compare(platform, egress!, [startTime, cluster.time]),
     };

@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The service that `stock-port.ts` ports. `price <n>` sets the price. `buy <order>` answers `sold <order> <receipt> <price>`,
+ * The service that `stock-port.ts` ports. `price <n>` sets the price and a timer. `buy <order>` answers `sold <order> <receipt> <price>`,
  * and the same again for a known order. The revenue appears only in the snapshot.
  */
 public final class StockService implements ClusteredService {
@@ -51,6 +51,9 @@ public final class StockService implements ClusteredService {
         final String[] words = source.getStringWithoutLengthUtf8(offset, length).split(" ");
         if ("price".equals(words[0])) {
             price = Long.parseLong(words[1]);
+            while (!cluster.scheduleTimer(price, timestamp + 1)) {
+                cluster.idleStrategy().idle();
+            }
             return;
         }
         if (!sales.containsKey(words[1])) {
