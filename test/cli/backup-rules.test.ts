@@ -337,7 +337,7 @@ describe('aeron restore', () => {
       assert.deepEqual(out.trimEnd().split('\n'), [
         `~/backup ${state}`,
         'The log entries that were left out are kept in ~/to/set-aside/1. Delete it when you no longer need them.',
-        'serveMember() looks for the data of member 0 in <dir>/member-0, and would not find it in ~/to.',
+        'Give serveMember() ~/to itself as its option dir, or rename it to <dir>/member-<id>.',
         '~/to is now the directory of a member. It is one of 3: restore the others from the same backup before you start any of them.',
       ]);
       assert.deepEqual(

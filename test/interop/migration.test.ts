@@ -93,7 +93,7 @@ describe('docs/aeron/migrating-from-java.md', () => {
     const unproven = await verify('state');
     assert.match(
       unproven.output,
-      /not compared: the state.*\nnot compared: the replies.*\n.*\nWARNING: nothing was compared/,
+      /not compared: the state.*\nnot compared: the replies.*\n.*\n.*\nWARNING: nothing was compared/,
     );
     const { code, output } = await verify('snapshot');
     assert.match(
@@ -103,7 +103,7 @@ describe('docs/aeron/migrating-from-java.md', () => {
     assert.equal(code, 1);
   });
 
-  it('finds a mistake in the state, and one in a single reply, and passes the right port', async () => {
+  it('finds a mistake in the state, and in a single reply and in a timer, and passes the right port', async () => {
     await cluster.members[await leaderSeenBy(cluster.members[0]!)]!.ourTool('snapshot');
     buy(20);
     await until('later orders', () => isSold(120), PATIENCE_MS);
@@ -118,12 +118,14 @@ describe('docs/aeron/migrating-from-java.md', () => {
       reply.output,
       /DIFFERENT: a reply to session .*\n.*'buy 17'\n.*the member: 'sold 17 17 251'\n.*the service: 'sold out'/,
     );
+    const timer = await verify('timer');
+    assert.match(timer.output, /DIFFERENT: timer 251 has expired .* but the service has scheduled it for \d+/);
     const right = await verify('', ...flags);
     assert.match(
       right.output,
-      /^same: the state.*\nsame: 120 replies.*\nsame: .*its own snapshot at 16 .*\nsame: .*the member's snapshot/m,
+      /^same: the state.*\nsame: 120 replies.*\nsame: 3 expired timers.*\nsame: .*its own snapshot at 16 .*\nsame: .*the member's snapshot/m,
     );
-    assert.deepEqual([state.code, reply.code, right.code], [1, 1, 0]);
+    assert.deepEqual([state.code, reply.code, timer.code, right.code], [1, 1, 1, 0]);
   });
 
   it('replaces all members under load, fails over, and goes back to Java, without contradicting a reply', async () => {
@@ -143,11 +145,13 @@ describe('docs/aeron/migrating-from-java.md', () => {
       await startPort(leader);
       await untilLeader(leader);
       for (const member of cluster.members) {
-        assert.doesNotMatch(running[member.id]!.output, /ERROR/);
+        // The archive refuses a catch-up while that of the member's previous start lingers, and the member asks again.
+        assert.doesNotMatch(running[member.id]!.output, /ERROR(?!.*clashing sessionId)/);
         assert.equal(await running[member.id]!.kill('SIGTERM'), 0);
         startJava(member);
         await untilLeader(member);
         await untilServed();
+        await member.tool('describe');
       }
     } finally {
       clearInterval(load);

@@ -81,12 +81,36 @@ describe('serveMember, with the data of another launcher', () => {
   it('refuses to start empty beside it, and each advice works', async () => {
     const parent = await foreignData();
     await assert.rejects(countWith(parent), { code: 'CONFIGURATION', message: RegExp(`dir to '${parent}/node0'`) });
+    await assert.rejects(countWith(`${parent}/node0/consensus-module`), /Pass the directory that contains it/);
     const others = { member: 1, members: [`localhost:${port + 50}`, ...members] };
     await assert.rejects(countWith(`${parent}/node0`, others), /belongs to member 0, and the option member is 1/);
     await assert.rejects(serve(ledger, { member: 0, members, dir: `${parent}/node0` }), /name it ledger-0/);
     mkdirSync(`${parent}/member-0`);
     assert.equal((await countWith(parent)).count, 1);
     assert.equal((await countWith(`${parent}/node0`)).count, 3);
+    const node = { consensusModule: { ingressStreamId: 301 } };
+    assert.match(
+      (await countWith(`${parent}/node0`, { node })).log,
+      /assumes that aeron.cluster.members of Java is '0,/,
+    );
+  });
+
+  it('keeps the sessions when it restarts and leads again, as when it replaces the leader', async () => {
+    const options = {
+      member: 0,
+      members,
+      dir: `${await foreignData()}/node0`,
+      service,
+      node: { consensusModule: cluster },
+    };
+    const first = await serveMember(options);
+    await using client = await connectCluster({ members, ...STREAMS, timeouts: 'upstream' });
+    const led = new Promise((resolve) => client.on('newLeader', resolve));
+    await first.close();
+    await using _second = await serveMember(options);
+    await Promise.race([led, client.closed]);
+    await client.send('sum');
+    assert.equal(new TextDecoder().decode((await client.messages().next()).value!.data), '3');
   });
 
   it('starts empty beside its own directory that an operator has moved aside', async () => {

@@ -29,7 +29,7 @@ export function printRestored(result: RestoreResult, to: string | undefined, res
   }
   if (to !== undefined) {
     if (service === undefined && !/-\d+$/.test(resolve(to))) {
-      console.log(`serveMember() looks for the data of member 0 in <dir>/member-0, and would not find it in ${to}.`);
+      console.log(`Give serveMember() ${to} itself as its option dir, or rename it to <dir>/member-<id>.`);
     }
     console.log(adviceFor(to, memberCount!, service, restoredCount));
   }

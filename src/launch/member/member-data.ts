@@ -1,6 +1,7 @@
-import { AeronError, AtomicBuffer, absolutePath } from '../../agrona/internal.ts';
+import { AeronError, AtomicBuffer, absolutePath, unlessRefused } from '../../agrona/internal.ts';
 import { ClusterMarkFile, MemberDirectory, RecordingLog } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
+import { clusterMembersOf, parseMembers } from '../member-addresses.ts';
 import type { MemberOptions } from './member-options.ts';
 
 const CATALOG = 'archive.catalog';
@@ -42,6 +43,9 @@ export function findMemberDirectory(
         `create the directory ${usual.root}`,
     );
   };
+  if ([RecordingLog.FILE_NAME, CATALOG].some((file) => readable(() => files.exists(`${parent}/${file}`)))) {
+    refuse(new MemberDirectory(files, parent), 'Pass the directory that contains it as the option dir.');
+  }
   if (given !== undefined) {
     const owner = memberIdOf(given, platform) ?? member;
     if (service !== undefined || given.has('service.json')) {
@@ -58,7 +62,7 @@ export function findMemberDirectory(
 }
 
 /** Marks data that another launcher has written, on the first start. It must precede `checkMemberCount`. */
-export function adoptData(directory: MemberDirectory, { dir, members }: MemberOptions, platform: Platform): void {
+export function adoptData(directory: MemberDirectory, { dir, members, node }: MemberOptions, platform: Platform): void {
   if (directory.root === absolutePath(platform, dir) && !directory.has('member-count')) {
     directory.replace('java-compatible', '');
     directory.replace('member-count', `${members.length}\n`);
@@ -68,6 +72,19 @@ export function adoptData(directory: MemberDirectory, { dir, members }: MemberOp
       'this member stays compatible with Java: it purges no log, and has the timeouts and the cluster time of Java. When no member ' +
         `will run Java again, delete ${directory.path('java-compatible')} on each, and restart them one at a time`,
     );
+    if (node?.consensusModule?.clusterMembers === undefined) {
+      platform.environment.warn(
+        `this member assumes that aeron.cluster.members of Java is '${clusterMembersOf(parseMembers(members))}'. If it is not, Java ` +
+          'members cannot catch up from this one: pass that value as the option node.consensusModule.clusterMembers',
+      );
+    }
+  }
+}
+
+/** Java writes a shorter header over that of a service's mark file, and its tools then cannot read the file. */
+export function leaveForJava(directory: MemberDirectory, { files }: Platform): void {
+  if (directory.has('java-compatible')) {
+    unlessRefused(() => files.remove(`${directory.clusterDir}/${ClusterMarkFile.filenameForService(0)}`));
   }
 }
 

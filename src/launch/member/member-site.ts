@@ -15,7 +15,7 @@ import { AutoRepair } from './auto-repair.ts';
 import { recordEarlierRules } from './earlier-rules.ts';
 import { lacksFoundingPermit } from './founding-permit.ts';
 import { FullDisk } from './full-disk.ts';
-import { adoptData, findMemberDirectory } from './member-data.ts';
+import { adoptData, findMemberDirectory, leaveForJava } from './member-data.ts';
 import type { MemberOptions } from './member-options.ts';
 import { holdPorts } from './member-ports.ts';
 import { checkSecurity, checkUnsecuredStart, type SecurityNote } from './member-security.ts';
@@ -124,6 +124,7 @@ export class MemberSite {
         return signal.aborted ? undefined : fullDisk.retry(launch, signal);
       };
       return endedBySignals(await fullDisk.retry(launch), fullDisk, repair, relaunch, beforeStop, () => {
+        leaveForJava(files, platform);
         leave();
         onClosed?.();
       });

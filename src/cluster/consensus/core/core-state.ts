@@ -23,6 +23,8 @@ export interface ConsensusConfig {
   readonly members: readonly ClusterMember[];
   /** The only member that may become a candidate; -1 when every member may. */
   readonly appointedLeaderId: number;
+  /** Whether sessions stay open when this member wins its first election. Clients of Java do not notice that they were closed. */
+  readonly keepsSessions?: boolean;
   readonly startupCanvassTimeoutNs: number;
   readonly electionTimeoutNs: number;
   readonly electionStatusIntervalNs: number;

@@ -141,7 +141,7 @@ export class LeaderElection {
     if (this.#isReplaying) {
       return undefined;
     }
-    tenure.isStartup = isNodeStartup;
+    tenure.isStartup = isNodeStartup && core.config.keepsSessions !== true;
     if (logPosition >= appendPosition) {
       return enter(ElectionState.LEADER_INIT);
     }

@@ -140,6 +140,7 @@ function createCore(
       memberId: thisMember.id,
       members,
       appointedLeaderId: context.appointedLeaderId,
+      keepsSessions: context.directory.has('java-compatible'),
       startupCanvassTimeoutNs: context.startupCanvassTimeoutNs,
       electionTimeoutNs: context.electionTimeoutNs,
       electionStatusIntervalNs: context.electionStatusIntervalNs,
