@@ -10,7 +10,7 @@ const BUDGETS = { 'npm test': 250, 'default CI': 6000 } as const;
 /** `npm test` has the quick files up to this many CPU seconds. Default CI has the other quick files. */
 const MAX_QUICK_COST = 1.5;
 /** Default CI has the slow files up to this many CPU seconds. */
-const MAX_SLOW_COST = 10;
+const MAX_SLOW_COST = 9;
 
 /** The files that a tier has whatever they cost, by what they cover. Everything else needs `--all`. */
 const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, readonly string[]>>>> = {
@@ -58,7 +58,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     SBE: ['sbe/own-project.slow'],
     'serveMember and verify-determinism': ['launch/serve-member.slow', 'launch/verify-determinism.slow'],
     'Migration from Java': ['launch/foreign-data.slow', 'interop/migration'],
-    Effects: ['kit/effects/served.slow'],
+    'Effects and projections': ['kit/effects/served.slow', 'kit/projection.slow'],
     'Live queries and WebSockets': ['kit/sockets/socket.slow', 'browser/react'],
     'HTTP gateway': ['kit/http/web-stacks.slow'],
     'Security and users': ['security/cluster.slow', 'security/gateway.slow', 'security/users.slow'],
@@ -80,7 +80,12 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'What a deployment ships': ['deployment/artifact/contents.slow', 'deployment/artifact/selection.slow'],
     'S3 and its credentials': ['operations/store/access.slow'],
     'aeron dev': ['dev/dev.slow'],
-    'Logs, traces and the debugger': ['kit/logging/libraries.slow', 'kit/tracing/shop-trace.slow', 'debugger/dev.slow'],
+    'Logs, traces and the debugger': [
+      'kit/logging/libraries.slow',
+      'kit/tracing/shop-trace.slow',
+      'debugger/dev.slow',
+      'debugger/pause.slow',
+    ],
     'Doctor, explain and metrics': ['cli/explain.slow', 'observe/metrics-command.slow'],
     'Console, playground and site': ['browser/console', 'browser/playground', 'browser/site'],
 
