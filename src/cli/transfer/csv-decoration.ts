@@ -66,7 +66,7 @@ export function resembles({ cells, quoted }: CsvRecord, { columns, text }: Heade
 }
 
 /** Quotes that the header lacks make a line data. */
-export function repeats({ cells, quoted, raw }: CsvRecord, { columns, text }: Header): boolean {
+function repeats({ cells, quoted, raw }: CsvRecord, { columns, text }: Header): boolean {
   const hasNames = cells.length === columns.length && cells.every((cell, i) => nameIn(cell) === (columns[i] ?? ''));
   return hasNames ? text.includes('"') || !quoted.includes(true) : raw.trim() === text.trim();
 }
