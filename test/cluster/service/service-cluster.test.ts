@@ -45,6 +45,7 @@ class ClusterUnderTest {
     } as unknown as ConsensusModuleProxy;
     const aeron = {
       isClosed: false,
+      context: { platform: {} },
       asyncAddPublication: (channel: string) => {
         this.publications.set(++this.#lastId, channel);
         return this.#lastId;
