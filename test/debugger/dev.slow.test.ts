@@ -30,7 +30,7 @@ export const shop = defineService({
       ctx.log.debug('bought', { order });
       return order.total;
     },
-    later: (_state, count: number, ctx) => ctx.after(1, 'restock', count) ?? null,
+    later: (_state, count: number, ctx) => ctx.after(1, 'restock', count) ?? null, parse: (_state, text: string) => JSON.parse(text),
   },
   queries: {
     left(state) {
@@ -189,6 +189,18 @@ describe('`aeron dev --inspect`', () => {
     mkdirSync(project.pathOf('unpacked'));
     execFileSync('tar', ['-xf', '../backup.tar.gz'], { cwd: project.pathOf('unpacked') });
     assert.match(await run(0, 'history', 'unpacked', '--call', id!), /DEBUG bought/);
+  });
+
+  it('replays a failed call with the command that `aeron call` suggests', async () => {
+    const members = `localhost:${port},localhost:${port + 10},localhost:${port + 20}`;
+    for (const cluster of [[], ['--members', members, '--credentials', 'credentials/operator.key']]) {
+      const failed = aeron('call', 'parse', '"{"', ...cluster);
+      assert.equal(await failed.exit(), 1, failed.output);
+      const [, advice] = /To replay it: aeron (history --(?:target dev|members) .*)/.exec(failed.output)!;
+      const history = aeron(...advice!.replaceAll("'", '').split(' '));
+      assert.equal(await history.exit(), 0, history.output);
+      assert.match(history.output, /parse\(.*\{/);
+    }
   });
 
   it('names another port if its own is in use', async () => {

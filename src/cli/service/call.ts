@@ -4,10 +4,11 @@ import { callerOf } from '../../kit/client/mod.ts';
 import type { AnyService, User } from '../../kit/definition/mod.ts';
 import { toJson } from '../../kit/http/mod.ts';
 import { CallError, connect, Rejection } from '../../kit/mod.ts';
-import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
+import { type AdminLine, adminOptionsOf, clusterArguments } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { parseCallInput } from '../call-input.ts';
 import { QUOTED_JSON } from '../shell-words.ts';
+import { addressesOf } from '../targets/target.ts';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
 const REJECTED = 2;
@@ -59,7 +60,7 @@ export async function call(line: Line): Promise<number> {
       return OUTCOME_UNKNOWN;
     }
     if (error instanceof CallError && error.callId !== undefined) {
-      error.message += `\nTo replay it: aeron history --call ${error.callId}`;
+      error.message += `\nTo replay it: aeron history ${historyArguments(line)} --call ${error.callId}`;
     }
     throw error;
   }
@@ -67,6 +68,14 @@ export async function call(line: Line): Promise<number> {
 
 export async function connectionOf(line: AdminLine<{ members: string[] }>) {
   return { ...(await adminOptionsOf(line)), members: line.flags.members! };
+}
+
+function historyArguments(line: Line): string {
+  const { flags, target } = line;
+  const members = flags.members!.join();
+  return target !== undefined && members === addressesOf(target).join()
+    ? clusterArguments({ ...line, words: [target.members] })
+    : `--members ${clusterArguments({ ...line, words: [members] })}`;
 }
 
 /** The client validates the user. */
