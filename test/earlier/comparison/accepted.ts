@@ -23,6 +23,14 @@ export const ACCEPTED: readonly Accepted[] = [
       release === '96850643' && step.name.includes(' deleteRange:') && now.verdict === 'returns',
   },
   {
+    area: 'guard',
+    as: 'a corrected wrong result',
+    reason: 'A logger schedules work only when it is idle, so refusing that failed a call on some members only.',
+    matches: ({ program, step, was }) =>
+      /^library\.call\(\w+, '(setTimeout|setImmediate|queueMicrotask|nextTick)'/.test(step.name) &&
+      (program.host !== 'kit' || was.when === 'after an hour'),
+  },
+  {
     area: 'tables',
     as: 'a new ability',
     reason: 'Tables had no deleteRange, so no working program calls it.',

@@ -8,7 +8,7 @@ import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { Member } from './member.ts';
 import { codeOf, show } from './outcomes.ts';
 import type { Outcome, Program, Release } from './program.ts';
-import { underRulesOf } from './rules.ts';
+import { recordUpgrade, underRulesOf } from './rules.ts';
 import { type Data, ServiceRun } from './service-run.ts';
 
 export interface Job {
@@ -69,6 +69,9 @@ async function runService(url: string, { program, data, replaces, takesSnapshot 
   const { platform } = new SimulatedWorld({ seed: 1 }).host('member').process('service');
   platform.files.makeDirectories('/data/cluster');
   const progress = data?.progress ?? { position: 0, time: BigInt(Date.UTC(2026, 0, 1)), timers: new Map() };
+  if (replaces !== undefined) {
+    recordUpgrade(replaces, platform, '/data/cluster', Number(progress.time) + 1);
+  }
   const member = new Member(ServiceReplay, platform, service, progress, data?.snapshot);
   const run = new ServiceRun(member, program.steps, results, kit);
   try {
