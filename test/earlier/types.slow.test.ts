@@ -34,6 +34,9 @@ const ACCEPTED = {
 /** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */
 const NOT_COMPARABLE = { definePart: 'kit/definition/parts.d.ts', usePages: 'kit/react/mod.d.ts' };
 
+/** The compiler cannot resolve this conditional type for type parameters. It only lets callers of a handler omit `ctx.log`. */
+const withoutOptionalLog = (text: string) => text.replace(/WithOptionalLog<(Commands|Queries|Timers)>/g, '$1');
+
 for (const commit of ['ab2abc82', '96850643'] as const) {
   const dist = earlierRelease(commit);
   const skip =
@@ -55,8 +58,10 @@ function testDeclarations(dist: string, accepted: object): void {
   });
   after(() => rmSync(work, { recursive: true }));
 
-  function unexpectedChanges(change?: (text: string) => string): Map<string, string> {
-    const changes = changedTypes(earlier, current, mkdtempSync(join(work, 'check-')), change);
+  function unexpectedChanges(change = (text: string) => text): Map<string, string> {
+    const changes = changedTypes(earlier, current, mkdtempSync(join(work, 'check-')), (text) =>
+      change(withoutOptionalLog(text)),
+    );
     return new Map([...changes].filter(([name]) => !(name in accepted || name in NOT_COMPARABLE)));
   }
 

@@ -40,10 +40,13 @@ export interface TestCluster<Service = ClusteredService> extends TestClient {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** What `testCluster` returns: a `TestCluster` whose members can restart on other code. */
-export interface UpgradableTestCluster<Service = ClusteredService> extends TestCluster<Service> {
+interface Logs {
   /** The lines of `cluster.log` at all levels, oldest first. Those from 'info' on, or from AERON_LOG_LEVEL, are also printed. */
   readonly logs: readonly LogLine[];
+}
+
+/** What `testCluster` returns: a `TestCluster` whose members can restart on other code. */
+export interface UpgradableTestCluster<Service = ClusteredService> extends TestCluster<Service> {
   /**
    * Restarts all members on other code, which they keep in later restarts. It must load their snapshots, and replay the log after
    * them to the same results. Returns this cluster, with the type of the new service.
@@ -80,7 +83,7 @@ const RECONNECT_MS = 200;
 export async function testCluster<Service extends ClusteredService>(
   service: ServiceSource<Service>,
   options: TestClusterOptions<Service> = {},
-): Promise<UpgradableTestCluster<Service>> {
+): Promise<UpgradableTestCluster<Service> & Logs> {
   checkOptions(options, { seed: [], appVersion: [], ...CHECK_OPTIONS });
   checkInteger('seed', options.seed ?? 1, 0);
   const checked = new CheckedCluster(service, options, options.seed ?? 1, 0, options.appVersion, new TestLog());
