@@ -13,20 +13,18 @@ const MIN_MEMORY = 40 * MIB;
  * Checks that the data belongs to a cluster with the same number of members. In a smaller cluster, this member may lack
  * entries that the removed members had; in a larger one, the new members could form a majority without any data.
  */
-export function checkMemberCount(
-  { root: directory, clusterDir }: MemberDirectory,
-  memberCount: number,
-  platform: Platform,
-): void {
+export function checkMemberCount(files: MemberDirectory, memberCount: number, platform: Platform): void {
+  const { root: directory, clusterDir } = files;
   const before = readMemberCount(directory, platform);
   if (before === undefined) {
     if (platform.files.exists(`${directory}/archive/archive.catalog`)) {
       const file = memberCountFile(directory);
+      const ofJava = `\nIf Java has written the data, pass that directory itself to serveMember instead: dir: '${directory}'`;
       throw new AeronError(
         'CONFIGURATION',
         `${file} is missing or empty, although ${directory} has the data of a cluster. With a different number of members, data could be ` +
-          `lost: write the number of members that the cluster had into the file, such as: echo ${memberCount} > ${file}\n` +
-          `If Java has written the data, pass that directory itself to serveMember instead: dir: '${directory}'`,
+          `lost: write the number of members that the cluster had into the file, such as: echo ${memberCount} > ${file}` +
+          (files.has('service.json') ? '' : ofJava),
       );
     }
     writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
