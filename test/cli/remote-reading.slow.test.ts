@@ -78,10 +78,11 @@ describe("A laptop with only an operator's key", () => {
   });
 
   it('copies again if its source fails', async (test) => {
-    const { mock } = test.mock.method(MemberArchive.prototype, 'read');
-    mock.mockImplementationOnce(() => {
+    const fail = () => {
       throw new ClusterError('BACKUP_FAILED', 'a replay has ended');
-    });
+    };
+    // A copy first tries to resume, until three attempts have made no progress.
+    test.mock.method(MemberArchive.prototype, 'read', fail, { times: 3 });
     const [copy, warnings] = [join(dir, 'copy'), [] as string[]];
     await copyForReading({ members, credentials }, copy, undefined, (sentence) => warnings.push(sentence));
     assert.deepEqual(warnings, ['Copying starts again, because a replay has ended.']);
