@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import 'aeron-ts';
 import { AeronArchive, SourceLocation } from 'aeron-ts/archive';
 import { ROOT } from '../../scripts/run.ts';
+import { removeDriversOf } from '../killed-members.ts';
 import { freePort } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 import type { Child } from './child.ts';
@@ -81,7 +82,16 @@ describe('docs/aeron/migrating-from-java.md', () => {
     buy(100);
     await until('the first orders', () => isSold(100), PATIENCE_MS);
   });
-  after(() => stage.clear());
+  after(async () => {
+    await stage.clear();
+    removeDriversOf(
+      'member',
+      cluster.clusterMembers
+        .split('|')
+        .filter(Boolean)
+        .map((entry) => entry.split(',')[1]!),
+    );
+  });
 
   async function untilLeader(member: JavaMember): Promise<void> {
     for (const deadline = Date.now() + PATIENCE_MS; (await leaderSeenBy(member)) < 0; await sleep(500)) {

@@ -10,6 +10,7 @@ import { ROOT } from '../../../scripts/run.ts';
 import { connect, type Service } from '../../../src/kit/mod.ts';
 import { SourceProject } from '../../dev/source-project.ts';
 import { Child } from '../../interop/child.ts';
+import { removeDriversOf } from '../../killed-members.ts';
 import { ownPorts } from '../../ports.ts';
 import { until } from '../../robustness/place.ts';
 
@@ -116,6 +117,7 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
     for (const child of running.reverse()) {
       await child.kill('SIGTERM');
     }
+    removeDriversOf('shop', members);
     receiver.closeAllConnections();
     receiver.close();
     project[Symbol.dispose]();
