@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { ClusterAdmin, restore } from 'aeron-ts/admin';
 import { connect, serve } from 'aeron-ts/kit';
@@ -52,6 +52,28 @@ describe('The admin client', () => {
     await aeron(0, 'cluster-tool', address, 'snapshot', '--credentials', `${root}/supplier.mjs`);
     await aeron(0, 'backup', address, '--to', `${root}/backups`, '--credentials', `${root}/supplier.mjs`);
     assert.equal((await restore({ from: `${root}/backups` })).service, 'notes');
+  });
+
+  it('leaves no memory mappings in its process', {
+    skip: process.platform !== 'linux' && 'reads /proc',
+  }, async (context) => {
+    const { members, root } = newSite(context, 1);
+    await using _member = await serve(notes, { member: 0, members, dir: root, fileSyncLevel: 0 });
+    const admin = new ClusterAdmin({ members });
+    const mappingsAfter = async (count: number) => {
+      for (let i = 0; i < count; i++) {
+        await admin.status();
+        await admin.releases();
+      }
+      const ranges = [...readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+)/gm)];
+      const length = ranges.reduce((sum, [, start, end]) => sum + Number(BigInt(`0x${end}`) - BigInt(`0x${start}`)), 0);
+      // The heap of V8 grows in smaller pieces.
+      const large = ranges.filter(([, start, end]) => BigInt(`0x${end}`) - BigInt(`0x${start}`) >= 2 ** 20);
+      return { count: large.length, gib: length / 2 ** 30 };
+    };
+    const before = await mappingsAfter(2);
+    const after = await mappingsAfter(10);
+    assert(after.count - before.count < 15 && after.gib - before.gib < 8, JSON.stringify({ before, after }));
   });
 
   it('finds the leader from one address, and reports a shutdown when every member has the snapshot', async (context) => {

@@ -1,3 +1,4 @@
+import { isMainThread } from 'node:worker_threads';
 import { libc, MAX_VIEW_LENGTH } from './libc.ts';
 import { system } from './system.ts';
 
@@ -23,6 +24,10 @@ class Region {
   constructor(address: number) {
     this.address = address;
     this.arrayBuffer = libc().view(address, REGION_LENGTH);
+  }
+
+  get isUnused(): boolean {
+    return this.#gaps[0]?.length === REGION_LENGTH;
   }
 
   /** Returns the offset of free addresses; undefined when there is no gap of that length. */
@@ -66,7 +71,7 @@ export interface AddressRange {
   free(): void;
 }
 
-const regions: Region[] = [];
+const regions: Set<Region> = new Set();
 
 /**
  * Reserves addresses for a long file, whose length is a multiple of the page length. Returns undefined when the process
@@ -88,8 +93,21 @@ export function takeAddresses(length: number): AddressRange | undefined {
     return undefined;
   }
   const region = new Region(address);
-  regions.push(region);
+  if (regions.size === 0 && !isMainThread) {
+    process.once('exit', releaseUnusedRegions);
+  }
+  regions.add(region);
   return rangeOf(region, length);
+}
+
+/** The addresses belong to the process, which would run out of them after some thousands of threads. */
+function releaseUnusedRegions(): void {
+  for (const region of regions) {
+    if (region.isUnused) {
+      regions.delete(region);
+      libc().munmap(region.address, REGION_LENGTH);
+    }
+  }
 }
 
 function rangeOf(region: Region, length: number): AddressRange | undefined {
