@@ -12,7 +12,7 @@
  */
 export { Calls, type Outcome, settle } from './calls.ts';
 export { callerOf, clientObject } from './client-object.ts';
-export { attemptEffect, checkEffects, effectNames } from './effect-attempt.ts';
+export { attemptEffect, checkEffects, effectNames, isInstance } from './effect-attempt.ts';
 export { EffectRunner, requestEffects } from './effect-runner.ts';
 export { FollowedTopics, type FollowRequest, type TopicMessages } from './followed-topics.ts';
 export { LiveQueries, notAQuery } from './live-queries.ts';

@@ -207,7 +207,7 @@ class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   }
 
   runEffects(): Promise<void> {
-    return runFakes(this.#fakes, (request) =>
+    return runFakes(this.#fakes, this.#core.service, (request) =>
       this.call(EFFECTS, request(this.#client(this.#nextEntry(), senderOf(undefined)).id)),
     );
   }

@@ -1,8 +1,9 @@
 import { AeronError } from '../../platform/mod.ts';
-import { attemptEffect, checkEffects, effectNames } from '../client/mod.ts';
-import type { AnyEffects } from '../definition/mod.ts';
+import { attemptEffect, effectNames } from '../client/mod.ts';
+import type { AnyEffects, AnyService } from '../definition/mod.ts';
 import { type Claims, decode, type EffectRequest } from '../encoding/mod.ts';
 import { keyOf, type ServiceCore } from '../host/mod.ts';
+import { checkFakes } from './check-fakes.ts';
 import { isAssertion } from './simulated-effects.ts';
 
 const MAX_RUNS = 100_000;
@@ -49,9 +50,10 @@ export function pendingEffects({ outbox }: ServiceCore): MockEffect[] {
 /** Does the work of a worker. @param call makes the built-in call with the id of the mock's client */
 export async function runFakes(
   fakes: unknown,
+  service: AnyService,
   call: (request: (clientId: number) => EffectRequest) => unknown,
 ): Promise<void> {
-  checkEffects(fakes);
+  checkFakes(fakes, [service]);
   const names = effectNames(fakes);
   for (let runs = 0; runs < MAX_RUNS; ) {
     const { claimed, waitMs } = call((clientId) => ({

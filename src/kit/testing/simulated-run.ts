@@ -23,6 +23,7 @@ import {
 import { TestLog } from '../../simulation/test-log/mod.ts';
 import { type AnyEffects, type AnyService, CallError, Rejection } from '../definition/mod.ts';
 import type { ReleaseSource } from '../host/mod.ts';
+import { checkFakes } from './check-fakes.ts';
 import { checkedService, type Inspection } from './checked-service.ts';
 import { checkHistory } from './history.ts';
 import { Reference } from './reference.ts';
@@ -133,7 +134,11 @@ class SimulatedRun implements Inspection, ClusterUnderTest {
       { length: effects === undefined ? 0 : WORKERS },
       (_, index) => new SimulatedClient(this.world, this.cluster, driver, clients + index + 1, tell),
     );
-    this.#fakes = unreliable((typeof effects === 'function' ? effects(Draw.seeded(seed, 'fakes')) : effects) ?? {}, {
+    const fakes = (typeof effects === 'function' ? effects(Draw.seeded(seed, 'fakes')) : effects) ?? {};
+    if (effects !== undefined) {
+      checkFakes(fakes, previous === undefined ? [define()] : [define(), previous()]);
+    }
+    this.#fakes = unreliable(fakes, {
       draw: Draw.seeded(seed, 'effects'),
       sleep: (ms) => this.sleep(ms),
       tell,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { defineService, type EffectsOf, effect, Rejection } from '../../../src/kit/mod.ts';
-import { mockCluster } from '../../../src/kit/testing/mod.ts';
+import { mockCluster, simulate } from '../../../src/kit/testing/mod.ts';
 import { till, tillWith } from './till.ts';
 
 describe('Effects in a mock cluster', () => {
@@ -69,6 +69,25 @@ describe('Effects in a mock cluster', () => {
     shop.buy('receipt');
     await shop.runEffects();
     assert.deepEqual([shop.ended(), shop.effects], [[[1, 'paid']], []]);
+  });
+
+  it('refuse a misspelled fake, as a simulation does', async () => {
+    const effects = { chrage: () => 'paid', mail() {} };
+    const refusal = { code: 'CONFIGURATION', message: /fake 'chrage'.* no such effect; did you mean 'charge'\?/ };
+    await assert.rejects(mockCluster(till, { effects }).runEffects(), refusal);
+    await assert.rejects(simulate(till, { effects, seeds: 1, workload: (client) => client.buy() }), refusal);
+  });
+
+  it('warn once of a fake that belongs to another service, and run the others', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const effects = { charge: () => 'paid', ship() {} };
+    const shop = mockCluster(till, { effects });
+    shop.buy();
+    await shop.runEffects();
+    await shop.runEffects();
+    assert.deepEqual(shop.ended(), [[1, 'paid']]);
+    assert.equal(warn.mock.callCount(), 1);
+    assert.match(warn.mock.calls[0]!.arguments[0], /fake 'ship'.* it has charge, mail$/);
   });
 
   it('keep the message of whatever they throw, and no other values', async () => {
