@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { NULL_POSITION, type Procedure, SECOND_NS } from '../agrona/internal.ts';
-import { type BackupOffer, findSource, MemberArchive } from '../cluster/admin/mod.ts';
+import { type BackupOffer, findSource, keyAdvice, MemberArchive } from '../cluster/admin/mod.ts';
 import { MAX_READY_BACKLOG_MS } from '../cluster/protocol/mod.ts';
 import { callerOf } from '../kit/client/mod.ts';
 import { connect, type Service } from '../kit/mod.ts';
@@ -83,7 +83,7 @@ export class ClusterHealth implements AsyncDisposable {
     const answers = await this.#askAll();
     const [first] = answers;
     if (first === undefined) {
-      return { members: [], problem: silenceAt(this.#endpoints[0]!) };
+      return { members: [], problem: `${silenceAt(this.#endpoints[0]!)}. ${keyAdvice(this.#connection.lacksKey)}` };
     }
     const members = first.members.all
       .filter(({ id }) => this.members.has(id))

@@ -64,4 +64,16 @@ describe('commands in a subfolder of a project with a secured cluster', () => {
     await run(`releases ${member} --target production`);
     await elsewhere.line(/still waiting for a member to answer. No key was given/);
   });
+
+  it('point to the key of another cluster before their timeout, and work with the right one', async (context) => {
+    assert.equal(await start('credentials init --dir foreign', 'other').exit(), 0);
+    const withWrongKey = (command: string) =>
+      start(`${command} --target production --credentials ../other/foreign/operator.key`);
+    const children = ['members', 'releases', 'rollout --check'].map(withWrongKey);
+    context.after(() => Promise.all(children.map((child) => child.kill('SIGTERM'))));
+    await children[0]!.line(/still waiting for a member to answer.*check the key that is given by --credentials/);
+    await children[1]!.line(/still waiting for a member to answer.*check the key that is given by --credentials/);
+    await children[2]!.line(/no member answers.*check the key that is given by --credentials/);
+    assert.doesNotMatch(await run('members --target production'), /still waiting/);
+  });
 });

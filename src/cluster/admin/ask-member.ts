@@ -9,8 +9,8 @@ import { type BackupOffer, queryBackup } from './query-backup.ts';
 export interface Asking<Context = AdminContext> {
   readonly aeron: Aeron;
   readonly context: Context;
-  /** Whether the media driver is known to have no credentials, so that secured members ignore it. */
-  readonly lacksKey?: boolean;
+  /** Whether the media driver has no credentials, so that secured members ignore it. If this is set, a long wait gets a warning. */
+  readonly lacksKey?: boolean | undefined;
 }
 
 /** The answer of a member to a backup query. */

@@ -5,10 +5,16 @@ import { Questions } from './questions.ts';
 
 /** How long to wait for a better source when a member has answered. */
 const GRACE_NS = SECOND_NS;
-/** When to point out a missing key. The wait continues, because unsecured members may be starting or electing a leader. */
+/** When to point to the key. The wait continues, because members that are starting or electing a leader are silent too. */
 const HINT_NS = 5 * SECOND_NS;
-const KEY_ADVICE =
-  "No key was given, and a secured cluster ignores such requests: pass an operator's key with --credentials, --target or AERON_CREDENTIALS";
+
+/** Secured members never answer strangers, so a caller cannot tell a wrong key from a stopped cluster. */
+export function keyAdvice(lacksKey: boolean | undefined): string {
+  const ways = '--credentials, --target or AERON_CREDENTIALS';
+  return lacksKey
+    ? `No key was given, and a secured cluster ignores such requests: pass an operator's key with ${ways}`
+    : `Members are also silent unless the credentials match theirs: check the key that is given by ${ways}`;
+}
 
 /**
  * Asks all members what a backup needs, and chooses the one to copy from: among those of `sourceType`, the one that has
@@ -32,11 +38,11 @@ export function* findSource(
   const questions = new Questions(endpoints, (endpoint) => askMember(asking, endpoint));
   const best = () =>
     questions.answers.filter((answer) => isOfType(answer, sourceType)).sort((a, b) => rankOf(a) - rankOf(b))[0];
-  let owesHint = asking.lacksKey === true && timeoutNs > HINT_NS;
+  let owesHint = asking.lacksKey !== undefined && timeoutNs > HINT_NS;
   yield* questions.run(() => {
     if (owesHint && questions.answers.length === 0 && platform.clock.nanoTime() - startNs >= HINT_NS) {
       owesHint = false;
-      platform.environment.warn(`still waiting for a member to answer. ${KEY_ADVICE}`);
+      platform.environment.warn(`still waiting for a member to answer. ${keyAdvice(asking.lacksKey)}`);
     }
     const source = best();
     const patienceNs = source === undefined ? timeoutNs : patienceWith(source);
@@ -56,7 +62,7 @@ export function* findSource(
         ? `only members that are not of sourceType=${sourceType} answer at ${endpoints.join(', ')}: start the others, or choose ANY`
         : `no member answers at ${endpoints.join(', ')} (${reasons}): check that a majority of the members is running, that these are ` +
             'their consensus endpoints, and that they can reach this machine over UDP. ' +
-            (asking.lacksKey ? KEY_ADVICE : 'Members are also silent unless the credentials match theirs'),
+            keyAdvice(asking.lacksKey),
     );
   }
   return source;

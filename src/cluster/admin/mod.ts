@@ -6,7 +6,7 @@
  */
 export { handOver } from './announce-snapshots.ts';
 export { type Asking, askMember } from './ask-member.ts';
-export { findSource, isOfType } from './find-source.ts';
+export { findSource, isOfType, keyAdvice } from './find-source.ts';
 export { describeRecording, MemberArchive } from './member-archive.ts';
 export { ADMIN_OPTIONS, type AdminContext, createAdminContext } from './options.ts';
 export { type BackupOffer, mayShareTimeline, positionOf, queryBackup, storeOffer } from './query-backup.ts';

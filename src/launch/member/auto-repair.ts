@@ -56,7 +56,7 @@ export class AutoRepair {
       const doubt = doubtAbout(
         this.#platform,
         directory,
-        await connection.run(askLeader({ ...connection, lacksKey: false })),
+        await connection.run(askLeader({ ...connection, lacksKey: undefined })),
       );
       if (doubt !== undefined) {
         environment.warn(`this member keeps its files. ${doubt}`);
