@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { findUnknownProperties, type OptionTable, parsePropertiesFile } from '../agrona/internal.ts';
+import { findUnknownProperties, type OptionTable, parsePropertiesFile, printable } from '../agrona/internal.ts';
 import { EVENT_OPTIONS } from '../events/mod.ts';
 import type { Properties, Property } from '../launch/internal.ts';
 import { type CommandLine, UsageError } from './arguments.ts';
@@ -18,7 +18,13 @@ export async function readProperties(
 ): Promise<Properties> {
   const ofFiles = new Map<string, Property>();
   for (const origin of files) {
-    for (const [name, value] of readFile(origin)) {
+    const entries = readFile(origin);
+    if (entries.size > 0 && ![...entries.keys()].some((name) => /^(aeron|agrona)[._]/i.test(name))) {
+      console.error(
+        `WARNING: ${printable(origin)} sets no property of Aeron. A file is read as lines like aeron.dir=/dev/shm/aeron`,
+      );
+    }
+    for (const [name, value] of entries) {
       ofFiles.set(name, { value, origin });
     }
   }

@@ -100,7 +100,7 @@ function endWithReader(outlivesReader = false): void {
       throw error;
     }
     if (!outlivesReader) {
-      process.exit();
+      void import('../threads/mod.ts').then(({ exitProcess }) => exitProcess());
     }
   });
 }

@@ -47,6 +47,13 @@ describe('aeron doctor', () => {
     assert.match(found, /^warning: this machine knows no address of 'no-such-host\.invalid'/m);
   });
 
+  it('says that a log is not a properties file', () => {
+    const file = join(place.home, 'member.log');
+    writeFileSync(file, '2027-01-04T10:00:00Z member 0 is the leader\n');
+    const { stderr } = spawnSync(process.execPath, [MAIN, 'doctor', file], { encoding: 'utf8', timeout: 240_000 });
+    assert.match(stderr, /member\.log sets no property of Aeron/);
+  });
+
   it('reads CPU quotas of cgroups', () => {
     assert.equal(parseQuota('150000 100000'), 1.5);
     assert.equal(parseQuota('max 100000'), Infinity);
