@@ -1,4 +1,5 @@
 import { AeronError, didYouMean, printable } from '../../agrona/internal.ts';
+import { TestLog } from '../../simulation/test-log/mod.ts';
 import { checkEffects, effectNames, isInstance } from '../client/mod.ts';
 import type { AnyEffects, AnyService } from '../definition/mod.ts';
 
@@ -29,7 +30,8 @@ export function checkFakes(fakes: unknown, services: readonly AnyService[]): ass
     }
     if (!warnings.has(problem)) {
       warnings.add(problem);
-      console.warn(`WARNING: ${problem}. Remove it, or declare the effect; it has ${declared.join(', ') || 'none'}`);
+      const message = `${problem}. Remove it, or declare the effect; it has ${declared.join(', ') || 'none'}`;
+      new TestLog().write({ level: 'warn', message, fields: {} });
     }
   }
 }

@@ -79,7 +79,7 @@ describe('Effects in a mock cluster', () => {
   });
 
   it('warn once of a fake that belongs to another service, and run the others', async (t) => {
-    const warn = t.mock.method(console, 'warn', () => {});
+    const warn = t.mock.method(console, 'log', () => {});
     const effects = { charge: () => 'paid', ship() {} };
     const shop = mockCluster(till, { effects });
     shop.buy();
@@ -87,7 +87,7 @@ describe('Effects in a mock cluster', () => {
     await shop.runEffects();
     assert.deepEqual(shop.ended(), [[1, 'paid']]);
     assert.equal(warn.mock.callCount(), 1);
-    assert.match(warn.mock.calls[0]!.arguments[0], /fake 'ship'.* it has charge, mail$/);
+    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'ship'.* it has charge, mail$/);
   });
 
   it('keep the message of whatever they throw, and no other values', async () => {
