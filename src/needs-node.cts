@@ -4,5 +4,5 @@
  */
 throw new Error(
   "aeron-ts: this entry needs Node.js; in a browser import 'aeron-ts/client', 'aeron-ts/sbe', " +
-    "'aeron-ts/simulation' or another entry that docs/reference/compatibility.md names",
+    "'aeron-ts/simulation' or another entry that docs/reference/platforms.md names",
 );

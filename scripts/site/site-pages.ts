@@ -28,7 +28,9 @@ export function writeSitePages(folder: string): string[] {
   };
   const index = read(INDEX);
   const listed = [...index.matchAll(/\]\(([^):]+\.md)\)/g)].map(([, target]) => join('docs', target!));
-  const pages = [...new Set(['README.md', INDEX, ...listed])];
+  // Messages of earlier versions name these, so they keep their addresses, outside of the sidebar.
+  const moved = manualPages().filter((page) => read(page).includes('\nThis page has moved. '));
+  const pages = [...new Set(['README.md', INDEX, ...listed, ...moved])];
   const missing = manualPages().filter((page) => !pages.includes(page));
   if (missing.length > 0) {
     throw new Error(`${INDEX} does not list ${missing.join(', ')}`);

@@ -464,7 +464,7 @@ export const COMMANDS: readonly Command[] = [
     details:
       'List the members as for serve(); one running member is enough. It restarts followers first, waits until each ' +
       'has caught up, and stops if a step fails or members diverge. It is safe to interrupt and run again. See ' +
-      'docs/operate/rolling-restarts.md.',
+      'docs/operate/updates.md.',
     outlivesReader: true,
     interrupted: 'The rollout was stopped. You can start it again, or roll back to the old program.',
     run: async (line) => (await import('./cluster/rollout.ts')).rollout(line),

@@ -13,8 +13,8 @@ import type { ServeOptions } from './member/serve-options.ts';
  *     await member.closed;
  *
  * The release comes from `aeron build --out build/ledger.release`. The cluster keeps the code that wrote its log, and
- * `aeron deploy` changes it without a restart: see docs/operate/releases.md. To run without a release, pass the definition
- * itself, with the option `module`: see docs/operate/rolling-upgrades.md.
+ * `aeron deploy` changes it without a restart: see docs/operate/updates.md. To run without a release, pass the definition
+ * itself, with the option `module`: see docs/reference/code-changes.md.
  *
  * A single member is a valid cluster: `members: ['localhost:9000']`. SIGTERM and SIGINT shut the member down
  * gracefully. After a crash, start it again, and it recovers from its files.

@@ -24,7 +24,7 @@ export interface BuildOptions {
   /** The name of the service, if the module exports several. */
   readonly name?: string | undefined;
   /**
-   * The rules by which the release runs, from 1 to 3, which a cluster then adopts: see docs/operate/releases.md. By default, an
+   * The rules by which the release runs, from 1 to 3, which a cluster then adopts: see docs/reference/compatibility.md. By default, an
    * existing cluster keeps its rules, and a new one gets the newest.
    */
   readonly rules?: number | undefined;

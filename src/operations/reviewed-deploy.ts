@@ -32,7 +32,7 @@ export interface DeployOptions extends SwitchOptions {
    * That copies the state and the log to this machine, and runs the cluster's code here.
    */
   readonly compare?: boolean | undefined;
-  /** The rules that the cluster adopts, from 1 to 3: see docs/operate/releases.md. By default, it keeps its own. */
+  /** The rules that the cluster adopts, from 1 to 3: see docs/reference/compatibility.md. By default, it keeps its own. */
   readonly rules?: number | undefined;
   /** For that comparison in a cluster that has no release yet: the module that its members run. */
   readonly service?: string | undefined;

@@ -54,7 +54,7 @@ export const ERROR_CODES = {
   ],
   ANSWERS_CHANGED: [
     'A member has applied calls of the log with other results or changes than clients were told, and refuses to serve.',
-    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message. See [Divergence](../operate/divergence.md), or [Changing a clustered service](../aeron/changing-the-code.md).',
+    'Start the code that answered them. To rewrite the past instead, start once with the `AERON_ACCEPT_CHANGED_REPLAY` in the message. See [Divergence](../operate/divergence.md), or [After a crash](code-changes.md#after-a-crash) for a plain service.',
   ],
   APP_VERSION: [
     'The log, the snapshot or another member has an application version with which this one is not compatible.',
@@ -640,7 +640,7 @@ export const ERROR_CODES = {
   ],
   MEMBERS_DIFFER: [
     'The service of one member has had other results than the others, or has been given another log.',
-    'The message says which member is wrong, if that is known. See When members differ, for [the kit](../operate/divergence.md) or [a plain service](../aeron/changing-the-code.md#when-members-differ).',
+    'The message says which member is wrong, if that is known. See When members differ, for [the kit](../operate/divergence.md) or [a plain service](../operate/divergence.md#clustered-services).',
   ],
   MEMORY_FULL: [
     'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little.',

@@ -194,7 +194,7 @@ export class MemberImage implements Image {
     keepRelease(file, directory, this.#files);
     const notice =
       `${this.#title} is shipped as ${nameOfRelease(file.hash)}, which keeps rules ${rulesOf(file)} of this cluster. For the ` +
-      `newest, build it with \`aeron build --rules ${NEWEST_RULES}\` (see docs/operate/releases.md)`;
+      `newest, build it with \`aeron build --rules ${NEWEST_RULES}\` (see docs/reference/compatibility.md)`;
     return { file, ...(rulesOf(file) < NEWEST_RULES && { notice }) };
   }
 

@@ -27,7 +27,7 @@ export interface ServeMemberOptions extends MemberOptions {
   /**
    * What happens when the replies, timers or errors of the service differ between members, or its constructor is not deterministic.
    * 'enforce': a member that differs stops answering, and such a constructor fails. 'warn' (the default): they get a warning. 'off'
-   * is for a service that replies by role or by wall clock. See docs/aeron/changing-the-code.md.
+   * is for a service that replies by role or by wall clock. See docs/operate/divergence.md.
    */
   readonly compareResults?: 'enforce' | 'warn' | 'off';
 }

@@ -75,7 +75,7 @@ const KINDS: readonly Kind[] = [
     explain: ([, others, where], who) => `the service of ${who} has had other results than on ${others}, ${where}`,
     advice:
       "Give all members the same code, settings and files, and restart those that had others. Without compareResults 'enforce', a " +
-      'failover can change what clients have seen. See "When members differ" in docs/aeron/changing-the-code.md.',
+      'failover can change what clients have seen. See "Clustered services" in docs/operate/divergence.md.',
     lasts: isRepeated,
   },
   {

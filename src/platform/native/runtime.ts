@@ -31,7 +31,7 @@ export function requireNode(what: string, advice: string = 'start this program w
     throw new AeronError(
       'NO_NATIVE_PLATFORM',
       `${what} needs Node.js, and this is ${runtime.name} ${process.versions[runtime.key]}; ${advice}. ` +
-        'Clients can use Bun and Deno: see docs/start/install.md',
+        'Clients can use Bun and Deno: see docs/reference/platforms.md',
     );
   }
 }

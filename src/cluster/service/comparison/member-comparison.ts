@@ -14,8 +14,7 @@ const PATIENCE_NS: number = SECOND_NS;
 const REPEAT_NS: number = 60 * SECOND_NS;
 const ADVICE: Readonly<Record<Subject, string>> = {
   log: 'Keep the data of all members, and see "A member cannot follow" in docs/operate/troubleshooting.md',
-  results:
-    'Give all members the same code, settings and files; see "When members differ" in docs/aeron/changing-the-code.md',
+  results: 'Give all members the same code, settings and files; see "Clustered services" in docs/operate/divergence.md',
 };
 
 /**
