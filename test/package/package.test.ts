@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { codeBlocksOf } from '../../scripts/site/code-blocks.ts';
+import { brokenLinks } from '../../scripts/site/links.ts';
 import { PACKAGE, PackedProject } from './packed-project.ts';
 
 const { exports, name, version } = PACKAGE;
@@ -24,6 +25,14 @@ describe('the package in an empty project', () => {
   const node = (...args: string[]) =>
     execFileSync(process.execPath, args, { cwd: project.directory, encoding: 'utf8', timeout: 240_000 });
   const sourcesOf = (map: string): string[] => JSON.parse(readFileSync(join(dist, map), 'utf8')).sources;
+
+  it('has every file that its pages link to', () => {
+    const pages = readdirSync(project.folder, { recursive: true, encoding: 'utf8' }).filter(
+      (path) => path.endsWith('.md') && !path.includes('node_modules'),
+    );
+    assert(pages.includes('README.md'));
+    assert.deepEqual(brokenLinks(project.folder, pages), []);
+  });
 
   it('has entry points that can be imported, and only the hooks need React', () => {
     const hooks = 'aeron-ts/kit/react';
