@@ -34,7 +34,7 @@ describe('A service in the console', { timeout: 540_000 }, () => {
   it('comes first, with its members, calls, rejections, topics and clients', async () => {
     await scene.client();
     await page.getByRole('heading', { level: 1, name: 'shop: 3 of 3 members' }).waitFor();
-    await page.getByRole('row', { name: /^hold command [\d.]+ [\d.]+ .?s [\d.]+ .?s$/ }).waitFor();
+    await page.getByRole('row', { name: /^hold command [\d.]+ [\d.]+ .?s [\d.]+ .?s [\d.]+\s?%$/ }).waitFor();
     await page.getByRole('row', { name: /^TAKEN hold [\d.]+ 1$/ }).waitFor();
     for (const name of ['changes', 'box office', /^(service\.test|test-process-main) on ./]) {
       await page.getByRole('rowheader', { name }).waitFor();
