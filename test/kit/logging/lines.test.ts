@@ -214,7 +214,7 @@ describe('ctx.log in a cluster', () => {
     assert.equal((error as CallError).callId, call);
     assert.match((error as CallError).stack!, /^CallError: command 'fail'[\s\S]*at async checkOut/);
     assert.ok(
-      errors.some((text) => text.includes(`a bug (call ${call})`)),
+      errors.some((text) => new RegExp(`a bug \\(call ${call} of \\d{4}-.*Z\\)`).test(text)),
       errors.join(),
     );
   });

@@ -37,6 +37,11 @@ export class CallLog implements LineSource {
     return this.#isQuery ? undefined : placeOf(this.#entry!.position, this.callCount);
   }
 
+  /** The id with the time of the call, by which a reader can tell a replayed failure from a new one. */
+  get datedCallId(): string | undefined {
+    return this.#isQuery ? undefined : `${this.callId} of ${new Date(this.#entry!.nowMs).toJSON()}`;
+  }
+
   begin(title: string, entry: LogEntry, isQuery: boolean): void {
     this.#title = title;
     this.#entry = entry;

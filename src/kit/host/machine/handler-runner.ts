@@ -361,7 +361,7 @@ export class HandlerRunner {
       `${title} of service '${service.name}'`,
       error,
       waits ? () => {} : this.#report,
-      callLog.callId,
+      callLog.datedCallId,
     );
   }
 }
