@@ -482,7 +482,7 @@ export const ERROR_CODES = {
   ],
   INVALID_MESSAGE_TYPE: ['A message type of a ring buffer is below 1.', 'Use a number from 1.'],
   INVALID_NODE_STATE: [
-    'The file in which a member stores its votes is damaged. Without it the member might vote twice in a term.',
+    "A file in which a member stores its votes or its cluster's identity is damaged. Without it, the member cannot vote safely.",
     'Run `aeron repair` for the member while the others have a leader. On the only member, delete the file instead.',
   ],
   INVALID_PAGE_SIZE: [

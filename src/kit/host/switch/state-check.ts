@@ -85,7 +85,7 @@ function releaseProblems(old: ServiceCore, { service: next, state }: Candidate):
         )
       : [
           `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
-            `${version + 1}, with a migration that converts the state back. In production, \`aeron restore --before-migration\` returns to the earlier data`,
+            `${version + 1}, with a migration that converts the state back. In production, \`aeron restore --before-migration\` returns to the earlier data, without the calls since`,
         ];
   problems.push(...migrationProblems(next, old.state.raw, state.raw));
   for (const effect of old.outbox.names().filter((each) => !Object.hasOwn(next.effects, each))) {
