@@ -28,7 +28,7 @@ export function writeSitePages(folder: string): string[] {
   };
   const index = read(INDEX);
   const listed = [...index.matchAll(/\]\(([^):]+\.md)\)/g)].map(([, target]) => join('docs', target!));
-  // Messages of earlier versions name these, so they keep their addresses, outside of the sidebar.
+  // Messages of earlier versions name these, so they keep their addresses, outside of the sidebar and the search.
   const moved = manualPages().filter((page) => read(page).includes('\nThis page has moved. '));
   const pages = [...new Set(['README.md', INDEX, ...listed, ...moved])];
   const missing = manualPages().filter((page) => !pages.includes(page));
@@ -43,7 +43,7 @@ export function writeSitePages(folder: string): string[] {
     template.replace(/\$\{(\w+)\}/g, (_, part: string) => readme[part]!),
   );
   for (const page of pages.slice(1)) {
-    write(onSite(page), linked(page));
+    write(onSite(page), (moved.includes(page) ? '---\nsearch: false\n---\n' : '') + linked(page));
   }
   for (const image of filesBelow(join(ROOT, 'docs')).filter((file) => IMAGE.test(file))) {
     const copy = join(folder, relative(ROOT, image));

@@ -8,8 +8,8 @@ import { type ServedSite, serveSite } from './serve-site.ts';
 /** Search terms, and the titles of the pages that they must find. */
 const SEARCHES = {
   failover: 'Failover',
-  'rolling upgrade': 'Rolling upgrades and restarts',
-  rollback: 'Releases and deploys',
+  'rolling upgrade': 'Change running code',
+  rollback: 'Change running code',
   fsync: 'Guarantees',
   'point-in-time recovery': 'Backup and disaster recovery',
   'disaster recovery': 'Backup and disaster recovery',
