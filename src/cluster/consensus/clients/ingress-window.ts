@@ -4,9 +4,13 @@ import { MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
 const QUEUE_NS = 50 * MILLISECOND_NS;
 /** A longer commit delay is a stall, or a queue at the followers, and more work would only add to it. */
 const MAX_COMMIT_DELAY_NS = SECOND_NS;
-/** The messages that an idle leader takes on trust, and one more for each `TRUST_INTERVAL_NS` of commit delay. */
+/** The messages that an idle leader takes on trust, and one more for each `TRUST_INTERVAL_NS` of a long commit delay. */
 const TRUSTED_COUNT = 16;
 const TRUST_INTERVAL_NS = MILLISECOND_NS / 10;
+/** Up to this commit delay, the count doubles quickly enough without more trust. */
+const SHORT_DELAY_NS = 10 * MILLISECOND_NS;
+/** The number of commits over which the shortest delay follows longer ones. */
+const DELAY_MEMORY = 32;
 /** The time for which an applied message counts as proof that the service can take another. */
 const PROOF_NS = 250 * MILLISECOND_NS;
 /** The longest pause for the pace. A long message may be far cheaper than its length suggests. */
@@ -50,6 +54,8 @@ export class IngressWindow {
   #probeNs = 0;
   #lastDelayNs = 0;
   #previousDelayNs = 0;
+  /** A slow handler in this thread lengthens the other delays, and must not earn trust for more of its kind. */
+  #shortestDelayNs: number | undefined;
 
   /** Whether the cluster has all the work that it can do. */
   get isSaturated(): boolean {
@@ -70,7 +76,8 @@ export class IngressWindow {
     this.#unappliedCount -= appliedCount;
     this.#provenCount =
       (this.#provenCount + appliedCount) / (1 + Math.abs(nowNs - this.#nowNs) / (PROOF_NS + 2 * delayNs));
-    this.#maxCount = TRUSTED_COUNT + this.#usualDelayNs / TRUST_INTERVAL_NS + this.#provenCount;
+    const longDelayNs = Math.max(0, Math.min(this.#usualDelayNs, this.#shortestDelayNs ?? 0) - SHORT_DELAY_NS);
+    this.#maxCount = TRUSTED_COUNT + longDelayNs / TRUST_INTERVAL_NS + this.#provenCount;
     this.#roomNs = QUEUE_NS + delayNs - (admitted - applied) * nsPerByte;
     this.#pacedUntilNs = Math.max(progress.rateShare < 1 ? this.#pacedUntilNs : -Infinity, nowNs - QUEUE_NS);
     this.#applied = applied;
@@ -104,6 +111,8 @@ export class IngressWindow {
     if (this.#probe !== undefined && committed >= this.#probe) {
       this.#previousDelayNs = this.#lastDelayNs;
       this.#lastDelayNs = nowNs - this.#probeNs;
+      const shortestNs = Math.min(this.#shortestDelayNs ?? this.#lastDelayNs, this.#lastDelayNs);
+      this.#shortestDelayNs = shortestNs + Math.max(0, this.#usualDelayNs - shortestNs) / DELAY_MEMORY;
       this.#probe = undefined;
     }
     if (this.#probe === undefined) {

@@ -118,6 +118,25 @@ describe('the admission of a leader', () => {
     assert(leader.longestLogNs < 1000 * MS, `${leader.longestLogNs} ns in the log`);
   });
 
+  for (const delayMs of [1, 6]) {
+    for (const costMs of [20, 100]) {
+      it(`logs few messages of ${costMs} ms after occasional cheap ones, at a commit delay of ${delayMs} ms`, () => {
+        const leader = new TestLeader(delayMs);
+        for (let i = 0; i < 20; i++) {
+          leader.send(1, 0.1);
+          leader.run(50);
+        }
+        // Each handler delays the moment at which the leader sees the next commit.
+        for (const count of [1, 1, 10_000]) {
+          leader.send(count, costMs);
+          leader.run(1);
+        }
+        leader.run(5000);
+        assert(leader.longestLogNs < 30 * costMs * MS, `${leader.longestLogNs} ns in the log`);
+      });
+    }
+  }
+
   it('is not slowed down by one long entry', () => {
     const leader = new TestLeader(60);
     leader.send(100, 0.1);
