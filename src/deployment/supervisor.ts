@@ -123,6 +123,20 @@ export class Supervisor {
     }
   }
 
+  /** Whether an instance that has failed exits again soon, however ready it looks in between. */
+  async keepsExiting(instance: Instance): Promise<boolean> {
+    const { runtime, operator } = this.#operation;
+    const endMs = operator.clock.nowMs() + ELECTION_MS;
+    const { runId } = await runtime.state(instance);
+    while (runId !== undefined && (await runtime.state(instance)).runId === runId) {
+      if (operator.clock.nowMs() >= endMs) {
+        return false;
+      }
+      await operator.clock.sleep(POLL_MS);
+    }
+    return true;
+  }
+
   /** Counts them as failed, and shows their logs. */
   async blame(instances: readonly Instance[]): Promise<void> {
     const { runtime, operator } = this.#operation;

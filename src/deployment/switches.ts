@@ -121,7 +121,13 @@ export class Switches {
       },
       verify: async () => {},
     };
-    const ids = members.map(({ memberId }) => memberId!);
+    // Such a member may never catch up, so its turn would not come.
+    for (const member of members.filter((each) => this.#supervisor.failed.has(each))) {
+      if (await this.#supervisor.keepsExiting(member)) {
+        await cluster.restart(member.memberId!, false);
+      }
+    }
+    const ids = members.map(({ memberId }) => memberId!).filter((id) => !restarted.includes(id));
     if ((await restartInTurn(cluster, ids, operation.waiter)).length > 0) {
       this.#problems.push('While a member is down, the quorum needs all others.');
     }

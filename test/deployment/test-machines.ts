@@ -3,9 +3,9 @@ import type { OperationParts } from '../../src/deployment/operation.ts';
 import type { Instance, Runtime, TaskRun } from '../../src/deployment/runtime.ts';
 import { OUTCOME } from '../../src/deployment/tasks/tasks.ts';
 
-/** A member passes its probe well before it has the log. */
+/** A member passes its probe well before it has the log, which takes longer than the steps between two restarts. */
 const READY_MS = 1000;
-const CAUGHT_UP_MS = 5000;
+const CAUGHT_UP_MS = 10_000;
 export const STORE = { url: 's3://backups/shop', variables: {} };
 
 export interface Program {
