@@ -326,10 +326,11 @@ describe('a command line', () => {
   it('ends quietly when the reader of its output has gone, but not after other errors', async (context) => {
     const shell = new Shell(context);
     let exits = 0;
-    shell.replace(process, { exit: () => exits++ });
+    const exited = new Promise((resolve) => shell.replace(process, { exit: () => resolve(exits++) }));
     await shell.run('version');
     shell.out.emit('error', { code: 'EPIPE' });
     assert.throws(() => shell.out.emit('error', new Error('EIO')), /EIO/);
+    await exited;
     assert.equal(exits, 1);
   });
 
