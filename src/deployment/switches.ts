@@ -121,7 +121,7 @@ export class Switches {
       },
       verify: async () => {},
     };
-    // Such a member may never catch up, so its turn would not come.
+    // A member that keeps exiting may never catch up, so its turn would not come.
     for (const member of members.filter((each) => this.#supervisor.failed.has(each))) {
       if (await this.#supervisor.keepsExiting(member)) {
         await cluster.restart(member.memberId!, false);

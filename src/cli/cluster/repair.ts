@@ -30,6 +30,6 @@ export async function repair(line: AdminLine<{ dir: string; yes: boolean }>): Pr
       : `The leader has all that this member had committed. The old data is in ${old}; delete it once the member is ready.`,
   );
   console.log('Start the member. It copies the data of the leader, and votes when it has caught up.');
-  console.log('It is ready when `aeron rollout --check` passes for the same members.');
+  console.log('"Repair a member" in docs/operate/troubleshooting.md says how to check that.');
   return 0;
 }

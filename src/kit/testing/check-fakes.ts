@@ -1,7 +1,10 @@
-import { AeronError, didYouMean, printable } from '../../agrona/internal.ts';
+import { AeronError, editDistance, printable } from '../../agrona/internal.ts';
 import { TestLog } from '../../simulation/test-log/mod.ts';
 import { checkEffects, effectNames, isInstance } from '../client/mod.ts';
 import type { AnyEffects, AnyService } from '../definition/mod.ts';
+
+/** Names that differ more, such as sendMail and sendSms, are those of different effects. */
+const MAX_TYPOS = 2;
 
 /** A simulation checks its fakes for each seed. */
 const warnings: Set<string> = new Set();
@@ -24,9 +27,9 @@ export function checkFakes(fakes: unknown, services: readonly AnyService[]): ass
   const unfaked = declared.filter((name) => !names.includes(name));
   for (const name of unknown) {
     const problem = `option effects has the fake '${printable(name)}', but service '${services[0]!.name}' declares no such effect`;
-    const suggestion = didYouMean(name, unfaked);
-    if (suggestion !== '') {
-      throw new AeronError('CONFIGURATION', problem + suggestion);
+    const meant = unfaked.find((each) => editDistance(name, each) <= Math.min(MAX_TYPOS, name.length / 3));
+    if (meant !== undefined) {
+      throw new AeronError('CONFIGURATION', `${problem}; did you mean '${meant}'?`);
     }
     if (!warnings.has(problem)) {
       warnings.add(problem);

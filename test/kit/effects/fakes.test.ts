@@ -80,14 +80,14 @@ describe('Effects in a mock cluster', () => {
 
   it('warn once of a fake that belongs to another service, and run the others', async (t) => {
     const warn = t.mock.method(console, 'log', () => {});
-    const effects = { charge: () => 'paid', ship() {} };
+    const effects = { charge: () => 'paid', mailbox() {} };
     const shop = mockCluster(till, { effects });
     shop.buy();
     await shop.runEffects();
     await shop.runEffects();
     assert.deepEqual(shop.ended(), [[1, 'paid']]);
     assert.equal(warn.mock.callCount(), 1);
-    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'ship'.* it has charge, mail$/);
+    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'mailbox'.* it has charge, mail$/);
   });
 
   it('keep the message of whatever they throw, and no other values', async () => {
