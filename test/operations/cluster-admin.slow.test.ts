@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
+import { MediaDriver } from 'aeron-ts';
 import { ClusterAdmin, restore } from 'aeron-ts/admin';
 import { connect, serve } from 'aeron-ts/kit';
 import type { Authenticator, SessionProxy } from '../../src/agrona/mod.ts';
@@ -64,16 +65,23 @@ describe('The admin client', () => {
       for (let i = 0; i < count; i++) {
         await admin.status();
         await admin.releases();
+        await (await MediaDriver.launchEmbedded()).close();
       }
-      const ranges = [...readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+)/gm)];
-      const length = ranges.reduce((sum, [, start, end]) => sum + Number(BigInt(`0x${end}`) - BigInt(`0x${start}`)), 0);
-      // The heap of V8 grows in smaller pieces.
-      const large = ranges.filter(([, start, end]) => BigInt(`0x${end}`) - BigInt(`0x${start}`) >= 2 ** 20);
-      return { count: large.length, gib: length / 2 ** 30 };
+      // The shared mappings are the member's streams, which linger.
+      const ranges = [...readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+) (...)p/gm)];
+      const mappings = ranges.map(([, start, end, access]) => ({
+        mib: (Number(`0x${end}`) - Number(`0x${start}`)) / 2 ** 20,
+        access,
+      }));
+      return {
+        // The stack and the heap that the FFI library has for each thread
+        blocks: mappings.filter(({ mib, access }) => access === 'rw-' && mib >= 1 && mib < 2.1).length,
+        gib: mappings.reduce((sum, { mib }) => sum + mib / 1024, 0),
+      };
     };
     const before = await mappingsAfter(2);
-    const after = await mappingsAfter(10);
-    assert(after.count - before.count < 15 && after.gib - before.gib < 8, JSON.stringify({ before, after }));
+    const after = await mappingsAfter(15);
+    assert(after.blocks - before.blocks < 25 && after.gib - before.gib < 30, JSON.stringify({ before, after }));
   });
 
   it('finds the leader from one address, and reports a shutdown when every member has the snapshot', async (context) => {
