@@ -35,7 +35,8 @@ function quoted(words: readonly string[]): string {
 }
 
 for (const [shell, programOf] of Object.entries(SHELLS)) {
-  describe(`aeron completion ${shell}`, { skip: isInstalled(shell) ? false : `${shell} is not installed` }, () => {
+  const skip = !isInstalled(shell) && !process.env['CI'] && `${shell} is not installed`;
+  describe(`aeron completion ${shell}`, { skip }, () => {
     let script = '';
     const cwd = mkdtempSync(join(tmpdir(), 'aeron-completion-'));
     const env = { ...process.env, PATH: `${cwd}:${process.env['PATH']}` };
