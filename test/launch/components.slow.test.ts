@@ -143,7 +143,7 @@ describe('A launched component', () => {
       node.close(),
       assert.rejects(node.ended, { code: 'THREAD_ENDED', message: /does not return$/ }),
     ];
-    const patience = await until('the timer', () => timers.mock.calls.find((call) => call.arguments[0] === 20_000));
+    const patience = await until('the timer', () => timers.mock.calls.find((call) => call.arguments[0] === 25_000));
     patience.arguments[1]();
     await Promise.all([closed, ended]);
   });

@@ -19,7 +19,7 @@ const REPEAT_NS = 20 * MILLISECOND_NS;
 const ANSWER_NS = 2 * SECOND_NS;
 /** Stops within this time count as simultaneous, so that each of those members gets a snapshot and none has to copy it. */
 const TOGETHER_NS = 250 * MILLISECOND_NS;
-/** Less than the 20 s after which the thread of a closing node is terminated. */
+/** Less than the 25 s after which the thread of a closing node is terminated. */
 const COMPLETE_NS = 15 * SECOND_NS;
 const NO_SNAPSHOT =
   'WARNING: this member stops without a snapshot, because no leader has taken one for it; its next start replays the log';
