@@ -11,7 +11,7 @@ export function readAuctionSnapshot(home: string): { logPosition: number; custom
     throw new Error(`${home} has no snapshot`);
   }
   const reader = new RecordingReader(
-    member.files,
+    member.platform.files,
     member.archiveDir,
     member.catalog.recordingSummary(entry.recordingId),
   );

@@ -20,7 +20,7 @@ import {
 import type { Platform } from '../platform/mod.ts';
 import { MemberFiles } from './member-files.ts';
 import { imageOf, MemoryStream } from './memory-stream.ts';
-import { RecordedStream } from './recorded-stream.ts';
+import { asSnapshotError, RecordedStream } from './recorded-stream.ts';
 
 /** The term lengths for messages of the copy that are discarded, and for those that are watched: the default of IPC. */
 const SHORT_TERM_LENGTH = 64 * 1024;
@@ -118,7 +118,7 @@ export class LogCopy {
 
   /**
    * Applies the entries that end at or before this position, which the cluster must have committed.
-   * @throws AeronError INVALID_POSITION, MISSING_SEGMENT when the member does not record it
+   * @throws AeronError INVALID_POSITION, MISSING_SEGMENT when the member does not record it; DAMAGED_RECORDING
    */
   follow(position: number): void {
     const { clock } = this.#platform;
@@ -128,7 +128,7 @@ export class LogCopy {
       try {
         this.#log.continueTo(position, true);
       } catch (error) {
-        if (clock.nanoTime() >= deadlineNs) {
+        if (clock.nanoTime() >= deadlineNs || AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
           throw error;
         }
       }
@@ -155,7 +155,7 @@ export class LogCopy {
   /**
    * Applies the entries that begin before this position, as far as the member has recorded them. It does not wait.
    * @param onStep called after each hundred frames; it may throw to end the replay
-   * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the service throws
+   * @throws AeronError INVALID_POSITION, MISSING_SEGMENT, DAMAGED_RECORDING; what the service throws
    */
   advance(position: number, onStep: () => void): void {
     this.#log.continueTo(position);
@@ -201,13 +201,27 @@ export class LogCopy {
 
   #read(member: MemberFiles, recordingId: number, read: (image: Image) => void): void {
     const recorded = new RecordedStream(member, recordingId, NULL_POSITION, rethrowingErrorHandler);
-    this.#whileWaiting = () => void recorded.feed(FRAGMENT_LIMIT);
+    let failure: unknown;
+    this.#whileWaiting = () => {
+      try {
+        recorded.feed(FRAGMENT_LIMIT);
+      } catch (error) {
+        failure = asSnapshotError(error);
+        throw failure;
+      }
+    };
     try {
       this.#whileWaiting();
       read(recorded.image);
+    } catch (error) {
+      throw failure ?? error;
     } finally {
       this.#whileWaiting = ignore;
       recorded.close();
+    }
+    // The error has passed through the service, which may have caught it.
+    if (failure !== undefined) {
+      throw failure;
     }
   }
 

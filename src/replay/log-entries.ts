@@ -56,16 +56,17 @@ export function timeOfEntry(buffer: AtomicBuffer, offset: number, length: number
 /**
  * Passes the entries after a position to a handler, until it has enough or the recorded log ends. Returns the position reached.
  * @param startMs the time at `from`. With it, entries without a time are passed too, with that of the entry before.
- * @throws AeronError INVALID_POSITION, MISSING_SEGMENT; what the handler throws
+ * @throws AeronError INVALID_POSITION, MISSING_SEGMENT, DAMAGED_RECORDING; what the handler throws
  */
 export function readEntries(
-  member: Pick<MemberFiles, 'files' | 'archiveDir' | 'catalog' | 'logRecordingId'>,
+  member: Pick<MemberFiles, 'platform' | 'archiveDir' | 'catalog' | 'logRecordingId'>,
   from: number,
   onEntry: EntryHandler,
   startMs?: number,
 ): number {
-  const { files, archiveDir, catalog, logRecordingId } = member;
-  const reader = new RecordingReader(files, archiveDir, catalog.recordingSummary(logRecordingId), from);
+  const { platform, archiveDir, catalog, logRecordingId } = member;
+  const recording = catalog.recordingSummary(logRecordingId);
+  const reader = new RecordingReader(platform.files, archiveDir, recording, from, undefined, { platform });
   let isWanted = true;
   let timeMs = startMs;
   /** The fragments so far of an entry whose beginning was read. */
@@ -105,12 +106,13 @@ export function readEntries(
 /**
  * Finds the last entry for which a condition holds, which must hold for all earlier ones too; undefined if there is none.
  * Each term buffer begins with an entry, so a binary search among them leaves only one to be read.
- * @throws AeronError MISSING_SEGMENT
+ * @throws AeronError MISSING_SEGMENT, DAMAGED_RECORDING
  */
 export function lastEntry(member: MemberFiles, holds: (moment: Moment) => boolean): Moment | undefined {
-  const { files, archiveDir, catalog, logRecordingId } = member;
+  const { platform, archiveDir, catalog, logRecordingId } = member;
   const { startPosition, stopPosition, termBufferLength, segmentFileLength } = catalog.recordingSummary(logRecordingId);
-  const lastSegment = SegmentFiles.listSegments(files, archiveDir, logRecordingId).at(-1) ?? -segmentFileLength;
+  const lastSegment =
+    SegmentFiles.listSegments(platform.files, archiveDir, logRecordingId).at(-1) ?? -segmentFileLength;
   const end = stopPosition === NULL_POSITION ? lastSegment + segmentFileLength : stopPosition;
   const lastFrom = (position: number, maxEntries: number) => {
     let last: Moment | undefined;

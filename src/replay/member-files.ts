@@ -1,11 +1,11 @@
 import { AeronError, absolutePath } from '../agrona/internal.ts';
 import { CATALOG_FILE_NAME, Catalog } from '../archive/server/mod.ts';
 import { type Entry, isValidSnapshot, isValidTerm, RecordingLog } from '../cluster/files/mod.ts';
-import type { FileSystem, Platform } from '../platform/mod.ts';
+import type { Platform } from '../platform/mod.ts';
 
 /** The files of a member, which may be running: its recording log, and the recordings of its archive. Access is read-only. */
 export class MemberFiles {
-  readonly files: FileSystem;
+  readonly platform: Platform;
   readonly archiveDir: string;
   readonly clusterDir: string;
   readonly catalog: Catalog;
@@ -18,7 +18,7 @@ export class MemberFiles {
    * @throws AeronError CONFIGURATION when they do not exist; and as `Catalog` and `RecordingLog`
    */
   constructor(platform: Platform, directory: string, clusterDirectory = directory) {
-    this.files = platform.files;
+    this.platform = platform;
     this.archiveDir = directoryWith(platform, directory, CATALOG_FILE_NAME);
     this.clusterDir = directoryWith(platform, clusterDirectory, RecordingLog.FILE_NAME);
     const entries = RecordingLog.read(platform, this.clusterDir);

@@ -8,4 +8,4 @@ export { LogCopy, newOutbox, reasonOf, type SavedService } from './log-copy.ts';
 export { type EntryHandler, lastEntry, readEntries, timeOfEntry } from './log-entries.ts';
 export { directoryWith, MemberFiles } from './member-files.ts';
 export { imageOf, MemoryStream } from './memory-stream.ts';
-export { RecordedStream } from './recorded-stream.ts';
+export { asSnapshotError, RecordedStream } from './recorded-stream.ts';

@@ -1,7 +1,7 @@
-import { NULL_POSITION } from '../agrona/internal.ts';
+import { AeronError, NULL_POSITION } from '../agrona/internal.ts';
 import { type Catalog, RecordingReader } from '../archive/server/mod.ts';
 import { type Image, Publication } from '../client/internal.ts';
-import type { FileSystem } from '../platform/mod.ts';
+import type { Platform } from '../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../protocol/internal.ts';
 import { MemoryStream } from './memory-stream.ts';
 
@@ -20,24 +20,25 @@ export class RecordedStream {
    * @param position the start position; -1 for the beginning of the recording
    * @param errorHandler receives errors thrown by the handlers of the image
    * @param end the position at which to pause until `continueTo` is called; by default, the stream ends with the recording
-   * @throws AeronError UNKNOWN_RECORDING, INVALID_POSITION, MISSING_SEGMENT; PlatformError
+   * @throws AeronError UNKNOWN_RECORDING, INVALID_POSITION, MISSING_SEGMENT, DAMAGED_RECORDING; PlatformError
    */
   constructor(
-    archive: { readonly files: FileSystem; readonly archiveDir: string; readonly catalog: Catalog },
+    archive: { readonly platform: Platform; readonly archiveDir: string; readonly catalog: Catalog },
     recordingId: number,
     position: number,
     errorHandler: (error: unknown) => void,
     end?: number,
   ) {
-    const { files, archiveDir, catalog } = archive;
+    const { platform, archiveDir, catalog } = archive;
     const recording = catalog.recordingSummary(recordingId);
     this.#newReader = (from, length, isActive) =>
       new RecordingReader(
-        files,
+        platform.files,
         archiveDir,
         isActive ? { ...recording, stopPosition: NULL_POSITION } : recording,
         from,
         length,
+        { platform },
       );
     this.#isContinued = end !== undefined;
     this.#reader = this.#newReader(position, end && end - position);
@@ -101,4 +102,11 @@ export class RecordedStream {
   close(): void {
     this.#reader.close();
   }
+}
+
+/** Gives damage in the recording of a snapshot the code INVALID_SNAPSHOT. Returns other errors as they are. */
+export function asSnapshotError(cause: unknown): unknown {
+  return AeronError.hasCode(cause, 'DAMAGED_RECORDING')
+    ? new AeronError('INVALID_SNAPSHOT', `a snapshot is damaged: ${cause.message}`, { cause })
+    : cause;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
@@ -90,6 +90,32 @@ describe('docs/operate/history.md', () => {
     assert.deepEqual([same.callCount, same.differentCallCount, same.values], [5, 0, []]);
     assertDocumented('`what-if`', same);
     assertDocumented('a message', printed('history data/coins-0 --messages --limit 1'));
+  });
+
+  it('shows nothing of a damaged entry, except in the segment inspector', () => {
+    cpSync(join(cwd, 'data/coins-0'), join(cwd, 'damaged'), { recursive: true });
+    const inspect = 'npx aeron segment-inspector damaged/archive/0-0.rec';
+    assert.equal(run(inspect).stderr, '');
+    const path = join(cwd, 'damaged/archive/0-0.rec');
+    const bytes = readFileSync(path);
+    bytes[bytes.lastIndexOf('bob')]! ^= 1;
+    writeFileSync(path, bytes);
+    const message = /0-0\.rec is not what was recorded \(positions 0 to \d+\); use the directory of another member/;
+    for (const command of [
+      'history damaged',
+      'history damaged --messages',
+      'state damaged --at 1000',
+      'what-if damaged build/samples/coins/coins.js',
+    ]) {
+      const { status, stdout, stderr } = run(`npx aeron ${command}`);
+      assert.deepEqual([status, stdout], [1, ''], command);
+      assert.match(stderr, message);
+    }
+    // The member took a snapshot when it stopped, so its last state needs no log.
+    assert.match(run('npx aeron state damaged').stdout, /"ada" => 37, "bob" => 43/);
+    const { status, stdout, stderr } = run(inspect);
+    assert.deepEqual([status, /636f62/i.test(stdout)], [0, true]);
+    assert.match(stderr, message);
   });
 
   it('is followed by errors in words when the input is wrong', () => {

@@ -40,7 +40,7 @@ function recordedLog() {
   writer.finish();
   const catalog = { recordingSummary: () => ({ ...newRecording(), recordingId: 0, stopPosition: -1 }) };
   const member = {
-    files: platform.files,
+    platform,
     archiveDir: '/archive',
     catalog,
     logRecordingId: 0,

@@ -8,9 +8,10 @@ import { type Cluster, type ClusteredService, ClusterRole } from '../../src/clus
 import { ArchiveCopy } from '../../src/operations/backup/archive-copy.ts';
 import { readState, writeMember } from '../../src/operations/backup/mod.ts';
 import { writeRecordingLog } from '../../src/operations/backup/saved-state.ts';
+import type { Platform } from '../../src/platform/mod.ts';
 import { foreignSnapshots, ReplayComparison } from '../../src/replay/determinism/find-difference.ts';
 import { type ReplayReport, type ReplayRequest, replayMember } from '../../src/replay/determinism/replay-member.ts';
-import { LogCopy, lastEntry, MemberFiles, MemoryStream, RecordedStream } from '../../src/replay/mod.ts';
+import { LogCopy, lastEntry, MemberFiles, MemoryStream, RecordedStream, readEntries } from '../../src/replay/mod.ts';
 import { newRecording } from '../archive/server/recorded.ts';
 import { ManualPlatform, MS, partOf, SECOND } from '../client/manual-platform.ts';
 import { encoded } from '../cluster/client/fake-aeron.ts';
@@ -105,6 +106,12 @@ function stored({ more = [] as string[], skipped = 0, states = ['a', 'ab'], ofMo
   );
   copy.close();
   return { time, platform, end };
+}
+
+function flip({ files }: Platform, segment: string, offset: number): void {
+  const path = `/member/archive/${segment}.rec`;
+  const bytes = files.readWhole(path);
+  files.writeWhole(path, bytes.with(offset, bytes[offset]! ^ 1));
 }
 
 /** A service whose state is the list of its messages, each of which it sends back. */
@@ -242,6 +249,61 @@ describe('The saved state of a member', () => {
       platform.files.writeWhole(path, intact.with(90, 0xff));
       assert.throws(() => readState(platform, '/member'), { code: 'DAMAGED_RECORDING' });
       platform.files.writeWhole(path, intact);
+    }
+  });
+
+  it('is refused when a part of its log has changed that is not wanted', () => {
+    const { platform } = stored({ more: LONG });
+    flip(platform, '4-131072', 500);
+    assert.throws(() => readState(platform, '/member', (position) => position <= 768), { code: 'DAMAGED_RECORDING' });
+  });
+});
+
+describe('A flipped bit in the files of a member', () => {
+  const DIRECTORIES = { archiveDir: '/member/archive', clusterDir: '/member/cluster' };
+  const DAMAGED = {
+    code: 'DAMAGED_RECORDING',
+    message:
+      /\/member\/archive\/4-131072\.rec is not what was recorded \(positions 131072 to 196608\); use the directory of another member, or a backup/,
+  };
+
+  it('stops each reader of the log before it passes the entry on', async () => {
+    const { platform, time, end } = stored({ more: LONG });
+    flip(platform, '4-131072', 500);
+    {
+      using member = new MemberFiles(platform, '/member');
+      assert.throws(() => readEntries(member, 0, ({ position }) => position <= 131_072), DAMAGED);
+      assert.throws(() => new RecordedStream(member, 4, 131_072, rethrowingErrorHandler), DAMAGED);
+      assert.equal(
+        readEntries(member, 196_608, () => true),
+        end,
+      );
+    }
+    const { service, texts } = listing();
+    const copy = new LogCopy(platform, DIRECTORIES, { clusteredService: service }, rethrowingErrorHandler);
+    time.onPark = () => assert.fail('waiting does not help');
+    copy.follow(768);
+    assert.throws(() => copy.follow(end), DAMAGED);
+    copy.close();
+    assert.deepEqual(texts, ['a', 'b', 'c', ...LONG].slice(0, texts.length));
+    const module = { serviceModule: SERVICE_MODULE, serviceArguments: [listing().service], determinismGuard: false };
+    await assert.rejects(replayMember(platform, { service: module, directory: '/member' }), DAMAGED);
+    assert.deepEqual(time.openFiles, []);
+  });
+
+  it('stops a copy that loads the snapshot, even if its service catches the error', () => {
+    const { platform } = stored({ states: ['a', 'x'.repeat(2000)] });
+    flip(platform, '2-0', 100_000);
+    const { service } = listing();
+    const careless: ClusteredService = {
+      onSessionMessage() {},
+      onStart: (cluster, image) => assert.throws(() => service.onStart!(cluster, image)),
+    };
+    for (const clusteredService of [service, careless]) {
+      assert.throws(() => new LogCopy(platform, DIRECTORIES, { clusteredService }, rethrowingErrorHandler), {
+        code: 'INVALID_SNAPSHOT',
+        message: /2-0\.rec is not what was recorded/,
+      });
     }
   });
 });

@@ -62,8 +62,11 @@ function dumpRecording(
     context.out('Recording is empty');
     return undefined;
   }
-  const { files } = context.platform;
-  const reader = new RecordingReader(files, context.archiveDir, entry.summary());
+  const { platform, archiveDir } = context;
+  const reader = new RecordingReader(platform.files, archiveDir, entry.summary(), NULL_POSITION, undefined, {
+    platform,
+    onDamage: ({ message }) => context.err(`(recordingId=${recordingId}) WARNING: ${message}`),
+  });
   try {
     let fragments = 0;
     let isActive = true;

@@ -1,7 +1,10 @@
-import { AtomicBuffer } from '../../agrona/internal.ts';
+import { basename, dirname } from 'node:path';
+import { AeronError, AtomicBuffer } from '../../agrona/internal.ts';
+import { Catalog, RecordingReader, SegmentFiles } from '../../archive/server/mod.ts';
+import { PlatformError } from '../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../protocol/internal.ts';
 import type { CommandLine } from '../arguments.ts';
-import { printAll } from '../output/terminal.ts';
+import { printAll, printError } from '../output/terminal.ts';
 import { describeFrame } from './frame-text.ts';
 import { type Inspection, parseInspection, title } from './inspection.ts';
 
@@ -18,7 +21,38 @@ export async function segmentInspector(line: CommandLine): Promise<number> {
     segment.release();
     memory.unmap();
   }
+  warnOfDamage(inspection);
   return 0;
+}
+
+/** Compares a segment with its hashes, if it is still in its archive: only the catalog tells whether they are valid. */
+function warnOfDamage({ platform, path }: Inspection): void {
+  const segment = SegmentFiles.parseSegmentFileName(basename(path));
+  if (segment === undefined) {
+    return;
+  }
+  const archiveDir = dirname(path);
+  let catalog: Catalog | undefined;
+  let reader: RecordingReader | undefined;
+  try {
+    catalog = Catalog.openForTool({ platform, archiveDir });
+    const recording = catalog.recordingSummary(segment.recordingId);
+    const from = Math.max(segment.basePosition, recording.startPosition);
+    const length = segment.basePosition + recording.segmentFileLength - from;
+    reader = new RecordingReader(platform.files, archiveDir, recording, from, length, {
+      platform,
+      onDamage: ({ message }) => printError(`WARNING: ${message}`),
+    });
+    reader.poll(() => {}, Infinity);
+  } catch (error) {
+    // The inspector must work on any file, whatever the state of the others.
+    if (!(AeronError.is(error) || error instanceof PlatformError)) {
+      throw error;
+    }
+  } finally {
+    reader?.close();
+    catalog?.close();
+  }
 }
 
 function* describeSegment(segment: AtomicBuffer, inspection: Inspection): Generator<string> {

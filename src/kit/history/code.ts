@@ -41,11 +41,17 @@ export function releaseIn(directory: string, platform: Platform): string | undef
   return storedIn(log)?.active;
 }
 
-/** A replay reports damage better, and may not need the damaged part. */
+/**
+ * A replay reports other faults better, and may not need the faulty part.
+ * @throws AeronError DAMAGED_LOG if damage may conceal the latest release, which decides what is hidden
+ */
 function storedIn(log: MemberLog): StoredReleases | undefined {
   try {
     return new StoredReleases(log.files, log.last.position);
-  } catch {
+  } catch (error) {
+    if (AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
+      throw log.unreadable(log.first.position, error);
+    }
     return undefined;
   }
 }

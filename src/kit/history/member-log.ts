@@ -128,6 +128,9 @@ export class MemberLog implements Disposable {
 
   /** Explains why the log could not be read at a position: it was purged since it was opened, or it is damaged. */
   unreadable(position: number, cause?: unknown): AeronError {
+    if (AeronError.hasCode(cause, 'DAMAGED_RECORDING')) {
+      return new AeronError('DAMAGED_LOG', cause.message, { cause });
+    }
     using files = new MemberFiles(this.platform, this.directory);
     const start = files.catalog.startPosition(files.logRecordingId);
     if (start > 0 && (files.snapshotsOf(0)[0]?.logPosition ?? start) > position) {
@@ -170,14 +173,7 @@ export class MemberLog implements Disposable {
     const { files } = this;
     const { startPosition, stopPosition } = files.catalog.recordingSummary(files.logRecordingId);
     if (startPosition === 0) {
-      let timeMs = 0;
-      if (stopPosition !== 0) {
-        readEntries(files, 0, (moment) => {
-          timeMs = moment.timeMs;
-          return false;
-        });
-      }
-      return { position: 0, timeMs };
+      return { position: 0, timeMs: stopPosition === 0 ? 0 : this.#readFirstTimeMs() };
     }
     const [snapshot] = this.snapshots;
     if (snapshot === undefined) {
@@ -190,14 +186,49 @@ export class MemberLog implements Disposable {
     return { position: snapshot.position, timeMs: snapshot.timeMs };
   }
 
+  #readFirstTimeMs(): number {
+    let timeMs = 0;
+    try {
+      readEntries(this.files, 0, (moment) => {
+        timeMs = moment.timeMs;
+        return false;
+      });
+      return timeMs;
+    } catch (error) {
+      if (!AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
+        throw error;
+      }
+      // The log after a snapshot is still readable. The first entry begins the first term.
+      return timestampMs(this.files.entries[0]!.timestamp);
+    }
+  }
+
   /** Returns the last moment for which a condition holds, but none before the first. */
   #lastWhere(holds: (moment: Moment) => boolean): Moment {
     try {
-      const found = holds(this.first) ? lastEntry(this.files, holds) : undefined;
+      const found = holds(this.first) ? this.#search(holds) : undefined;
       return found === undefined || found.position < this.first.position ? this.first : found;
     } catch (error) {
       throw this.unreadable(this.first.position, error);
     }
+  }
+
+  /** If the binary search runs into damage, this reads only what a replay to that moment needs. */
+  #search(holds: (moment: Moment) => boolean): Moment | undefined {
+    try {
+      return lastEntry(this.files, holds);
+    } catch (error) {
+      if (!AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
+        throw error;
+      }
+    }
+    const { position, timeMs } = this.snapshots.findLast(holds) ?? this.first;
+    let last: Moment = { position, timeMs };
+    readEntries(this.files, position, (moment) => {
+      last = holds(moment) ? moment : last;
+      return last === moment;
+    });
+    return last;
   }
 }
 

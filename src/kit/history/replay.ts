@@ -92,7 +92,8 @@ export class Replay implements Disposable {
         throw error.cause;
       }
       const isOfFiles =
-        AeronError.is(error) && /^(MISSING_SEGMENT|INVALID_POSITION|UNKNOWN_RECORDING|ENOENT)$/.test(error.code);
+        AeronError.is(error) &&
+        /^(MISSING_SEGMENT|INVALID_POSITION|UNKNOWN_RECORDING|DAMAGED_RECORDING|ENOENT)$/.test(error.code);
       throw isOfFiles ? this.#log.unreadable(position(), error) : error;
     }
   }

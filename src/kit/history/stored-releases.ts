@@ -1,7 +1,7 @@
 import { NULL_POSITION, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import { FragmentAssembler } from '../../client/internal.ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from '../../cluster/codecs/mod.ts';
-import { type MemberFiles, RecordedStream } from '../../replay/mod.ts';
+import { asSnapshotError, type MemberFiles, RecordedStream } from '../../replay/mod.ts';
 import { parseRelease, type Release } from '../code/release/mod.ts';
 import { MessageHeaderDecoder as KitHeaderDecoder, SnapshotChunkDecoder, SnapshotPageDecoder } from '../codecs/mod.ts';
 import { areEqual, decode, encode } from '../encoding/mod.ts';
@@ -169,6 +169,8 @@ function snapshotWithReleases(member: MemberFiles, recordingId: number): StoredS
         stream.image.poll(onFragment, FRAGMENTS);
       }
     }
+  } catch (error) {
+    throw asSnapshotError(error);
   } finally {
     stream.close();
   }

@@ -7,7 +7,7 @@ import {
   RecordingWriter,
   resolveMarkFileDir,
 } from '../../archive/server/mod.ts';
-import type { FileSystem, Platform } from '../../platform/mod.ts';
+import type { Platform } from '../../platform/mod.ts';
 
 const ERROR_BUFFER_LENGTH = 64 * KIB;
 /** The configuration in the mark file: no archive has run here. */
@@ -33,16 +33,14 @@ const NO_ARCHIVE: ArchiveMarkFileDetails = {
  * complete for tools.
  */
 export class ArchiveCopy {
-  readonly files: FileSystem;
+  readonly platform: Platform;
   readonly archiveDir: string;
   readonly catalog: Catalog;
-  readonly #platform: Platform;
   readonly #markFile: ArchiveMarkFile;
 
   /** @throws AeronError ACTIVE_MARK_FILE when an archive is running there */
   constructor(platform: Platform, archiveDir: string, catalogFileSyncLevel = 0) {
-    this.#platform = platform;
-    this.files = platform.files;
+    this.platform = platform;
     this.archiveDir = archiveDir;
     platform.files.makeDirectories(archiveDir);
     this.#markFile = ArchiveMarkFile.claim({
@@ -67,7 +65,7 @@ export class ArchiveCopy {
   begin(recording: NewRecording): RecordingWriter {
     const { startPosition, termBufferLength, segmentFileLength } = recording;
     const writer = new RecordingWriter({
-      platform: this.#platform,
+      platform: this.platform,
       archiveDir: this.archiveDir,
       recordingId: this.catalog.addNewRecording({ ...recording, stopPosition: -1, stopTimestamp: -1 }),
       startPosition,
@@ -84,7 +82,7 @@ export class ArchiveCopy {
 
   /** Ends a recording where the writer has got to. */
   end(writer: RecordingWriter): void {
-    this.catalog.recordingStopped(writer.recordingId, writer.position, this.#platform.clock.epochTimeMs());
+    this.catalog.recordingStopped(writer.recordingId, writer.position, this.platform.clock.epochTimeMs());
     writer.close();
   }
 

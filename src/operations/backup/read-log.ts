@@ -1,4 +1,4 @@
-import { messageOf, rethrowingErrorHandler } from '../../agrona/internal.ts';
+import { AeronError, messageOf, rethrowingErrorHandler } from '../../agrona/internal.ts';
 import type { Image } from '../../client/internal.ts';
 import { MessageHeaderDecoder, NewLeadershipTermEventDecoder } from '../../cluster/codecs/mod.ts';
 import { TermCollector } from '../../cluster/consensus/mod.ts';
@@ -9,7 +9,7 @@ import { type EntryHandler, type MemberFiles, RecordedStream, readEntries } from
 export const FRAGMENT_LIMIT = 1000;
 
 /** The directory of an archive, whose recordings are read without an archive. */
-export type ArchiveFiles = Pick<MemberFiles, 'files' | 'archiveDir' | 'catalog'>;
+export type ArchiveFiles = Pick<MemberFiles, 'platform' | 'archiveDir' | 'catalog'>;
 
 /** Whether an entry of the log is wanted, by the position at which it ends and its time in milliseconds since 1970. */
 export type EntryFilter = (position: number, timeMs: number) => boolean;
@@ -27,7 +27,7 @@ export interface LogContent {
 /**
  * Reads the log after a snapshot, up to the first entry that is not wanted.
  * @param snapshot undefined to read the log from its beginning
- * @throws ClusterError DAMAGED_LOG when it has a gap, or does not reach its end
+ * @throws ClusterError DAMAGED_LOG when it has a gap, or does not reach its end; AeronError DAMAGED_RECORDING
  */
 export function readLog(
   archive: ArchiveFiles,
@@ -68,8 +68,8 @@ export function readLog(
     }
     return true;
   };
-  const { files, archiveDir, catalog } = archive;
-  const log = { files, archiveDir, catalog, logRecordingId: recordingId };
+  const { platform, archiveDir, catalog } = archive;
+  const log = { platform, archiveDir, catalog, logRecordingId: recordingId };
   const end = reading(archive, recordingId, from, () => readEntries(log, from, onEntry, timeMs));
   if (!isPast && end < stopPosition) {
     throw new ClusterError(
@@ -84,7 +84,7 @@ export function readLog(
 /**
  * Streams a recording until it ends or `isEnough` holds. Returns the position that was reached.
  * @param poll takes what has arrived
- * @throws ClusterError DAMAGED_LOG when the files do not have that position; what `poll` throws
+ * @throws ClusterError DAMAGED_LOG when the files do not have that position; AeronError DAMAGED_RECORDING; what `poll` throws
  */
 export function readRecording(
   archive: ArchiveFiles,
@@ -117,6 +117,9 @@ function reading<T>(archive: ArchiveFiles, recordingId: number, from: number, re
   try {
     return read();
   } catch (cause) {
+    if (AeronError.hasCode(cause, 'DAMAGED_RECORDING')) {
+      throw cause;
+    }
     throw new ClusterError(
       'DAMAGED_LOG',
       `recording ${recordingId} in ${archive.archiveDir} cannot be read from position ${from} (${messageOf(cause)}): a part of it is ` +

@@ -105,8 +105,8 @@ export function writeRecordingLog(
   );
 }
 
-/** Compares the data of a recording with the hashes that were written with it. @throws AeronError DAMAGED_RECORDING */
-function checkHashes({ archiveDir, catalog, files }: ArchiveFiles, recordingId: number): void {
+/** Compares all of a recording with its hashes, including what a restore does not read. @throws AeronError DAMAGED_RECORDING */
+function checkHashes({ archiveDir, catalog, platform: { files } }: ArchiveFiles, recordingId: number): void {
   const { segmentFileLength, stopPosition } = catalog.recordingSummary(recordingId);
   if (!catalog.isAsLeft || stopPosition === NULL_POSITION) {
     return;

@@ -116,7 +116,7 @@ function* recordedRuns(
       const ids: number[] = [];
       catalog.forEachValidFrom(0, ({ recordingId }) => ids.push(recordingId));
       for (const id of ids.filter((each) => streamIds.has(catalog.recordingSummary(each).streamId))) {
-        const archive = { files: platform.files, archiveDir, catalog };
+        const archive = { platform, archiveDir, catalog };
         yield* read(new RecordedStream(archive, id, NULL_POSITION, rethrowingErrorHandler)).values();
       }
     } finally {

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer, crc32c } from '../../../src/agrona/mod.ts';
-import { Catalog, type RecordingWriterOptions } from '../../../src/archive/server/mod.ts';
+import { eraseSegmentFrom } from '../../../src/archive/server/administration/segment-changes.ts';
+import { Catalog, RecordingReader, type RecordingWriterOptions } from '../../../src/archive/server/mod.ts';
 import { hashBlock } from '../../../src/archive/server/segments/block-hash.ts';
 import { SegmentReader } from '../../../src/archive/server/segments/segment-reader.ts';
 import { runArchiveTool } from '../../../src/archive/tool/mod.ts';
 import type { FileSystem } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { dyingPlatform, Killed } from './dying-platform.ts';
-import { newRecording, record, SEGMENT_LENGTH, Stream, writerOf } from './recorded.ts';
+import { newRecording, payloadOf, record, SEGMENT_LENGTH, Stream, writerOf } from './recorded.ts';
 
 const DIR = '/archive';
 const FRAME_LENGTH = 1024;
@@ -104,6 +105,18 @@ class Recorded {
     this.platform = this.host.process('archive').platform;
   }
 
+  /** Reads frames as the tools do, which take the recording for active. Returns the position reached. */
+  read(from = 0, length = -1): number {
+    const { platform } = this;
+    const reader = new RecordingReader(this.files, DIR, { ...RECORDING, stopPosition: -1 }, from, length, { platform });
+    try {
+      reader.poll(() => {}, Infinity);
+      return reader.replayPosition;
+    } finally {
+      reader.close();
+    }
+  }
+
   /** Reads everything as a replay does. */
   replay(from = 0, end = this.stream.position): void {
     const reader = new SegmentReader(this.files, DIR, RECORDING, from);
@@ -134,6 +147,7 @@ describe('the hashes that an archive stores beside a segment file', () => {
         const bit = 1 << ((i + frame) % 8);
         recorded.change(position, (byte) => byte ^ bit);
         assert.throws(() => recorded.replay(), DAMAGED, `position ${position}`);
+        assert.throws(() => recorded.read(), DAMAGED, `position ${position}`);
         recorded.change(position, (byte) => byte ^ bit);
       }
     }
@@ -202,6 +216,7 @@ describe('the hashes that an archive stores beside a segment file', () => {
         if (failure === 'power') {
           recorded.restart('torn');
         }
+        assert(recorded.read(0, recorded.names.includes('0-131072.rec') ? -1 : SEGMENT_LENGTH) >= keptEnd);
         const catalog = recorded.openCatalog();
         recorded.stream = new Stream(catalog.stopPosition(0));
         catalog.close();
@@ -231,9 +246,13 @@ describe('the hashes that an archive stores beside a segment file', () => {
       recorded.files.writeWhole(path, bytes);
       recorded.change(40, (byte) => byte ^ 1);
       assert.match(recorded.runTool('verify', '-a'), /recordingId=0\) OK/);
+      if (offset !== 104) {
+        assert.equal(recorded.read(), recorded.stream.position);
+      }
       recorded.openCatalog().close();
       assert.deepEqual(recorded.names, ['0-0.rec', '0-131072.rec']);
       recorded.replay();
+      assert.equal(recorded.read(), recorded.stream.position);
     });
   }
 
@@ -275,5 +294,60 @@ describe('the hashes that an archive stores beside a segment file', () => {
     assert.deepEqual(recorded.names, ['0-0.rec', '0-0.rec.sums', '0-131072.rec', '0-131072.rec.sums']);
     writerOf(recorded.platform, DIR, 0, { joinPosition: FRAME_LENGTH, recordHashes: true }).close();
     assert.deepEqual(recorded.names, ['0-0.rec', '0-0.rec.sums']);
+  });
+});
+
+describe('the hashes of a recording that changes while a tool reads it', () => {
+  function active(fileSyncLevel: number) {
+    const recorded = new Recorded(10);
+    recorded.openCatalog().extendRecording(0, 71, 1, -5);
+    const options = { joinPosition: recorded.stream.position, recordHashes: true, fileSyncLevel };
+    return { recorded, writer: writerOf(recorded.platform, DIR, 0, options) };
+  }
+
+  for (const level of [0, 1]) {
+    it(`match as it grows, and reveal a flipped bit up to its last message, at sync level ${level}`, () => {
+      const { recorded, writer } = active(level);
+      for (let i = 0; i < 10; i++) {
+        record(recorded.stream, writer, Array(19).fill(PAYLOAD_LENGTH));
+        assert.equal(recorded.read(), recorded.stream.position);
+        writer.finish();
+        writer.flushSums();
+        assert.equal(recorded.read(), recorded.stream.position);
+      }
+      for (const frame of [0, 100, 130, 199]) {
+        recorded.change(frame * FRAME_LENGTH + 40, (byte) => byte ^ 1);
+        assert.throws(() => recorded.read(), DAMAGED, `frame ${frame}`);
+        recorded.change(frame * FRAME_LENGTH + 40, (byte) => byte ^ 1);
+      }
+    });
+
+    it(`are ignored while they are ahead of the data, at sync level ${level}`, () => {
+      const { recorded, writer } = active(level);
+      const { position, term } = recorded.stream;
+      recorded.stream.add(payloadOf(PAYLOAD_LENGTH, 1));
+      writer.sums!.add(term, position, FRAME_LENGTH, FRAME_LENGTH);
+      writer.flushSums();
+      assert.equal(recorded.read(), position);
+    });
+  }
+
+  it('are ignored for what a truncation has removed', () => {
+    const recorded = new Recorded(100);
+    const end = 70 * FRAME_LENGTH;
+    const catalog = recorded.openCatalog();
+    catalog.setStopPosition(0, end);
+    eraseSegmentFrom(recorded.files, DIR, catalog.recordingSummary(0), end, false);
+    assert.equal(recorded.read(), end);
+    catalog.extendRecording(0, 71, 1, -5);
+    assert.equal(recorded.read(), end);
+  });
+
+  it('do not make a purge look like damage', () => {
+    const recorded = new Recorded(100);
+    recorded.openCatalog().setStartPosition(0, 70 * FRAME_LENGTH, 0);
+    recorded.change(40, () => 0xff);
+    assert.throws(() => recorded.read(10 * FRAME_LENGTH), { code: 'INVALID_POSITION', message: /erased by a purge/ });
+    assert.equal(recorded.read(70 * FRAME_LENGTH), recorded.stream.position);
   });
 });

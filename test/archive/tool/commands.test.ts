@@ -217,6 +217,15 @@ describe('the commands of the archive tool', () => {
     }
   });
 
+  it('dump damaged data too, with a warning', () => {
+    const { run, disk } = newDirectory();
+    assert.equal(run('dump').err, '');
+    disk.put(NAME, 40, 1);
+    const { exitCode, out, err } = run('dump');
+    assert.deepEqual([exitCode, out.match(/Frame at/g)?.length], [0, 3]);
+    assert.match(err, /^\(recordingId=0\) WARNING: .*0-0\.rec is not what was recorded \(positions 0 to 192\).*\n$/);
+  });
+
   it('dump each kind of frame, and ask again after each limit', () => {
     const { run, disk } = newDirectory([0, 0, 0, 0, 0], 64);
     [0x1_8000, 0x1_0000, 0x1_4000, 0x9_0000, 0].forEach(

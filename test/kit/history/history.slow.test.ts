@@ -157,6 +157,27 @@ describe('The history of a service', () => {
     await assert.rejects(historyOf({ ...copy, module: moduleOf('club').href }, { path: ADA }), { code: 'DAMAGED_LOG' });
   });
 
+  it('shows what does not depend on a damaged part of the log', async () => {
+    const copy = { directory: join(dir, 'damaged') };
+    cpSync(source.directory, copy.directory, { recursive: true });
+    const flip = (name: string, offset: number) => {
+      const path = join(copy.directory, 'archive', name);
+      const bytes = readFileSync(path);
+      bytes[offset]! ^= 1;
+      writeFileSync(path, bytes);
+    };
+    const coinsAt = async (at?: Moment) => {
+      await using state = await openState(copy, { at });
+      return (await state.look(`${ADA}.coins`)).value.text;
+    };
+    flip('0-262144.rec', 100);
+    assert.deepEqual([await coinsAt(early), await coinsAt()], ['5', '37']);
+    await assert.rejects(historyOf(copy, { path: ADA }), { code: 'DAMAGED_LOG', message: /0-262144\.rec is not what/ });
+    flip('0-0.rec', 100);
+    assert.equal(await coinsAt(), '37');
+    await assert.rejects(coinsAt(early), { code: 'DAMAGED_LOG', message: /0-0\.rec is not what was recorded/ });
+  });
+
   it('leaves out what another version has answered, and what was purged', async () => {
     const next = await served(place, club2, moduleOf('club-2'), dir);
     await next.client.give({ name: 'ada', coins: 50 });

@@ -1,8 +1,10 @@
-import { AeronError, AtomicBuffer, NULL_POSITION } from '../../../agrona/internal.ts';
-import type { FileSystem } from '../../../platform/mod.ts';
+import { AeronError, AtomicBuffer, NULL_POSITION, rethrowingErrorHandler } from '../../../agrona/internal.ts';
+import type { FileSystem, Platform } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 import { isFrameLength, isHeaderOf, SegmentReader } from '../segments/segment-reader.ts';
+import { PART_LENGTH } from '../segments/segment-sums.ts';
+import { confirmDamage } from './confirm-damage.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
 const NULL_LENGTH = -1;
@@ -23,6 +25,13 @@ export type RecordedFrameHandler = (
   reservedValue: bigint,
 ) => void;
 
+/** What a reader needs to compare the data with the hashes beside the segments. */
+interface Verification {
+  readonly platform: Platform;
+  /** Receives the error for each damaged part, which is then read anyway. By default, the error is thrown. */
+  readonly onDamage?: (error: AeronError) => void;
+}
+
 /**
  * Reads the frames of a recording one by one, for tools. Upstream: `io.aeron.archive.RecordingReader`.
  */
@@ -31,6 +40,9 @@ export class RecordingReader {
   private readonly limit: number;
   private readonly termLength: number;
   private readonly buffer: AtomicBuffer;
+  private readonly verifyPart: ((position: number) => void) | undefined;
+  /** The position up to which the data was compared with its hashes. */
+  private verifiedEnd = 0;
   private bufferPosition = 0;
   private bufferLength = 0;
   private done = false;
@@ -39,7 +51,8 @@ export class RecordingReader {
    * @param position -1 for the start position
    * @param length in bytes; -1 for everything up to the stop position, or up to the last recorded frame of an active
    * recording
-   * @throws AeronError INVALID_POSITION when no frame starts there, MISSING_SEGMENT; PlatformError
+   * @param verification with it, each 64 KiB part is compared with its hash before a frame of it is passed on
+   * @throws AeronError INVALID_POSITION when no frame starts there, MISSING_SEGMENT, DAMAGED_RECORDING; PlatformError
    */
   constructor(
     files: FileSystem,
@@ -47,6 +60,7 @@ export class RecordingReader {
     recording: RecordingSummary,
     position: number = NULL_POSITION,
     length: number = NULL_LENGTH,
+    verification?: Verification,
   ) {
     const { startPosition, stopPosition } = recording;
     const from = position === NULL_POSITION ? startPosition : position;
@@ -61,13 +75,22 @@ export class RecordingReader {
     this.buffer = AtomicBuffer.allocate(Math.min(CHUNK_LENGTH, this.limit - from + MAX_FRAME_LENGTH));
     this.termLength = recording.termBufferLength;
     this.segments = new SegmentReader(files, archiveDir, recording, from);
+    this.verifyPart = verification && verifier(this.segments, archiveDir, recording, verification);
     this.done = from === this.limit;
     if (!this.done && !this.segments.open()) {
       throw new AeronError('MISSING_SEGMENT', `failed to open recording segment file ${this.segments.segmentName}`);
     }
-    if (!this.done && from > startPosition && !(this.load(HEADER_LENGTH) && isHeaderOf(recording, this.buffer, from))) {
+    try {
+      if (
+        !this.done &&
+        from > startPosition &&
+        !(this.load(HEADER_LENGTH) && isHeaderOf(recording, this.buffer, from))
+      ) {
+        throw new AeronError('INVALID_POSITION', `${from} position not aligned to valid fragment`);
+      }
+    } catch (error) {
       this.close();
-      throw new AeronError('INVALID_POSITION', `${from} position not aligned to valid fragment`);
+      throw error;
     }
   }
 
@@ -83,7 +106,7 @@ export class RecordingReader {
 
   /**
    * Calls `handler` for up to `fragmentLimit` frames and returns their number.
-   * @throws AeronError MISSING_SEGMENT; PlatformError
+   * @throws AeronError MISSING_SEGMENT, DAMAGED_RECORDING; PlatformError
    */
   poll(handler: RecordedFrameHandler, fragmentLimit: number): number {
     let fragments = 0;
@@ -142,6 +165,25 @@ export class RecordingReader {
       this.bufferPosition = position;
       this.bufferLength = this.segments.read(this.buffer, this.buffer.capacity);
     }
+    while (this.verifyPart !== undefined && this.verifiedEnd < position + length) {
+      const next = Math.max(position, this.verifiedEnd);
+      this.verifyPart(next);
+      this.verifiedEnd = next - (next % PART_LENGTH) + PART_LENGTH;
+    }
     return position + length <= this.bufferPosition + this.bufferLength;
   }
+}
+
+function verifier(
+  segments: SegmentReader,
+  archiveDir: string,
+  recording: RecordingSummary,
+  { platform, onDamage = rethrowingErrorHandler }: Verification,
+): (position: number) => void {
+  return (position) => {
+    const damage = segments.findMismatch(position) && confirmDamage(platform, archiveDir, recording, position);
+    if (damage !== undefined) {
+      onDamage(damage);
+    }
+  };
 }

@@ -4,7 +4,7 @@ import { DataHeaderFlyweight, FrameDescriptor, LogBufferDescriptor } from '../..
 import type { RecordingSummary } from '../recording-summary.ts';
 import { isErased } from './erased-prefix.ts';
 import { segmentBaseOf, segmentFileName, segmentFilePath } from './segment-files.ts';
-import { SegmentSumsReader, type SegmentSumsWriter } from './segment-sums.ts';
+import { type Mismatch, SegmentSumsReader, type SegmentSumsWriter } from './segment-sums.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
 
@@ -113,6 +113,12 @@ export class SegmentReader {
       this.sums?.check(buffer, offset, bytesRead, endPosition - this.basePosition);
     }
     return bytesRead;
+  }
+
+  /** As `SegmentSumsReader.findMismatch`, for a position in the current segment. @throws AeronError MISSING_SEGMENT */
+  findMismatch(position: number): Mismatch | undefined {
+    this.opened();
+    return this.sums?.findMismatch(position - this.basePosition);
   }
 
   /** Advances by the length of complete frames. At the end of a segment, `open` opens the next file. */

@@ -163,6 +163,14 @@ export class SegmentSumsWriter {
   }
 }
 
+/** A part of a segment file that differs from its hash. */
+export interface Mismatch {
+  readonly from: number;
+  readonly to: number;
+  /** The bits in which the two hashes differ. */
+  readonly difference: number;
+}
+
 /** Compares the data of a segment file with its hashes while it is read, starting at any offset. */
 export class SegmentSumsReader {
   private readonly segment: OpenFile;
@@ -222,6 +230,22 @@ export class SegmentSumsReader {
   /** Reads and checks the data that has the hash at `offset`. @throws AeronError DAMAGED_RECORDING; PlatformError */
   checkPart(offset: number, end: number): void {
     this.check(scratch, offset, 1, end);
+  }
+
+  /**
+   * Reads and compares the part that has a hash for the byte at `offset`, if there is one. It is for readers that do not know
+   * where the recording ends, so a mismatch need not be damage.
+   * @throws PlatformError
+   */
+  findMismatch(offset: number): Mismatch | undefined {
+    const from = offset - (offset % PART_LENGTH);
+    const to = readEntry(this.file, this.entry, from);
+    if (to <= offset) {
+      return undefined;
+    }
+    scratch.u8.fill(0, this.segment.read(scratch.u8, 0, to - from, from), to - from);
+    const difference = hashBlock(scratch, 0, to - from) ^ this.entry.getInt32(0);
+    return difference === 0 ? undefined : { from, to, difference };
   }
 
   /** Checks all data from `start` to `end`. @throws AeronError DAMAGED_RECORDING; PlatformError */
