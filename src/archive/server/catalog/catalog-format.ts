@@ -97,13 +97,13 @@ export function encodeEntry(
 }
 
 /** The header of a new catalog. */
-export function newHeader(): Uint8Array {
+export function newHeader(nextRecordingId: number): Uint8Array {
   const header = AtomicBuffer.allocate(CATALOG_HEADER_LENGTH);
   new CatalogHeaderEncoder()
     .wrap(header, 0)
     .version(ARCHIVE_SEMANTIC_VERSION)
     .length(CATALOG_HEADER_LENGTH)
-    .nextRecordingId(0)
+    .nextRecordingId(nextRecordingId)
     .alignment(ALIGNMENT);
   return header.u8;
 }

@@ -135,8 +135,7 @@ export class Catalog {
       syncLevel: options.catalogFileSyncLevel,
     };
     if ((platform.files.stat(`${archiveDir}/${CATALOG_FILE_NAME}`)?.length ?? 0) === 0) {
-      reportLostCatalog(options);
-      CatalogFile.create(fileOptions, newHeader(), catalogCapacity);
+      CatalogFile.create(fileOptions, newHeader(reportLostCatalog(options)), catalogCapacity);
     }
     const file = CatalogFile.open(fileOptions);
     return opening(file, () => {

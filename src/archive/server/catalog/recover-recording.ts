@@ -88,9 +88,11 @@ export function recoverRecording(
 
 /**
  * Reports that the catalog was lost, if the directory has segment files: the archive is about to create an empty one.
+ * Returns the first id whose recording would overwrite none of them.
  */
-export function reportLostCatalog({ platform, archiveDir, errorHandler }: RecoveryOptions): void {
-  const { size } = indexSegments(platform.files, archiveDir);
+export function reportLostCatalog({ platform, archiveDir, errorHandler }: RecoveryOptions): number {
+  const segments = indexSegments(platform.files, archiveDir);
+  const { size } = segments;
   if (size > 0) {
     errorHandler(
       new AeronError(
@@ -100,6 +102,7 @@ export function reportLostCatalog({ platform, archiveDir, errorHandler }: Recove
       ),
     );
   }
+  return [...segments.keys()].reduce((next, id) => Math.max(next, id + 1), 0);
 }
 
 /** @throws AeronError DAMAGED_RECORDING when the numbers of the descriptor are impossible */
