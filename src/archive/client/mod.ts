@@ -39,6 +39,7 @@
 
 export { ControlResponseCode, RecordingSignal, SourceLocation } from '../codecs/mod.ts';
 export { AeronArchive } from './aeron-archive.ts';
+export { findArchiveDirectory, publishArchiveDirectory } from './archive-directory.ts';
 export { ArchiveProxy } from './archive-proxy.ts';
 export { ArchiveRequest } from './archive-request.ts';
 export { AsyncConnectState, PROTOCOL_SEMANTIC_VERSION } from './connecting.ts';

@@ -2,6 +2,7 @@ import {
   AeronError,
   AgentInvoker,
   type AgentTerminationError,
+  absolutePath,
   anchoredPath,
   block,
   CachedEpochClock,
@@ -22,6 +23,7 @@ import { Adding, Aeron, RegistrationError } from '../../client/internal.ts';
 import { type ArchiveEventLog, openArchiveEventLog } from '../../events/mod.ts';
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
 import { AeronCounters, ChannelUri, isDriverSecured, recordSecurity } from '../../protocol/internal.ts';
+import { publishArchiveDirectory } from '../client/mod.ts';
 import { ArchiveConductor } from './archive-conductor.ts';
 import type { ArchiveContext } from './archive-context.ts';
 import { addArchiveCounters, addErrorCounter, findArchiveCounter, type Wait } from './archive-counters.ts';
@@ -200,6 +202,7 @@ class Launch {
       eventsChannel: options.recordingEventsChannel,
       aeronDirectory: aeron.context.aeronDirectoryName,
     });
+    publishArchiveDirectory(aeron, archiveId, absolutePath(platform, archiveDir));
     markFile.signalReady(platform.clock.epochTimeMs());
     return finish(conductor, context);
   }
