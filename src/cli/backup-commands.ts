@@ -79,11 +79,11 @@ export const BACKUP_COMMANDS: readonly Command[] = [
       yes: toggle('does not ask if the others may lack something that this member has'),
       credentials,
     },
-    summary: "sets a member's data aside, so that it copies that of the others",
+    summary: "sets a member's log aside, so that it copies that of the others",
     example: 'repair a:9000,b:9000,c:9000 --dir data/bank-0',
     details:
-      'It first checks that the leader has all that the member has committed, and asks if that is in doubt. The old data moves ' +
-      'to the folder replaced beside it. Start the member afterwards. See docs/operate/troubleshooting.md.',
+      'It first checks that the leader has all that the member has committed, and asks if that is in doubt. The old log moves ' +
+      'to cluster/replaced, until the copy proves to contain it. Start the member afterwards. See docs/operate/troubleshooting.md.',
     interrupted: 'Nothing was changed.',
     run: async (line) => (await import('./cluster/repair.ts')).repair(line),
   }),

@@ -1,8 +1,9 @@
-import { absolutePath, resolveMarkFileDir, withFile } from '../agrona/internal.ts';
+import { absolutePath, resolveMarkFileDir, unlessRefused, withFile } from '../agrona/internal.ts';
 import {
   ClusterComponentType,
   ClusterMarkFile,
   type ClusterMarkFileHeader,
+  listAsides,
   MemberDirectory,
   readClockJump,
 } from '../cluster/files/mod.ts';
@@ -65,7 +66,13 @@ export class MemberReader {
       const value = component.isAlive ? counters.valueOf(typeId) : undefined;
       return value === undefined ? undefined : nameOf(value as T);
     };
-    const jump = readClockJump(MemberDirectory.ofCluster(this.#platform.files, this.#directory));
+    const directory = MemberDirectory.ofCluster(this.#platform.files, this.#directory);
+    const jump = readClockJump(directory);
+    const oldLogs = (unlessRefused(() => listAsides(directory)) ?? []).map(({ note, path }) => ({
+      path,
+      reason: note?.reason ?? 'of a repair',
+      recordingIds: note?.recordingIds ?? [],
+    }));
     const unhealthyReason = component.isAlive ? counters.unhealthyReason() : undefined;
     return {
       ...component,
@@ -86,6 +93,7 @@ export class MemberReader {
       snapshots: counters.valueOf(Type.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID),
       clockDifferenceMs: counters.valueOf(CLOCK_DIFFERENCE_TYPE_ID),
       ...(jump !== undefined && { clockJumpMs: jump.lengthMs }),
+      ...(oldLogs.length > 0 && { oldLogs }),
       ...(unhealthyReason !== undefined && { unhealthyReason }),
       ...(component.isAlive && loadOf(counters)),
       services: this.#readServices(header.servicesClusterDir || this.#directory, countersOf, counters, logRecording),

@@ -219,6 +219,12 @@ export interface MemberView extends ProcessView {
   readonly clockDifferenceMs?: number;
   /** The length of a jump of the clocks that waits for confirmation, in milliseconds. */
   readonly clockJumpMs?: number;
+  /** The old logs that repairs have set aside; missing if there are none. `recordingIds` may still be in the archive. */
+  readonly oldLogs?: ReadonlyArray<{
+    readonly path: string;
+    readonly reason: string;
+    readonly recordingIds: readonly number[];
+  }>;
   /** Why the member is unhealthy, in about 300 characters at most; missing if it is not. */
   readonly unhealthyReason?: string;
   /**

@@ -1,5 +1,4 @@
-import { mayShareTimeline } from '../cluster/admin/mod.ts';
-import { type IdentityRecord, identityMismatch, readIdentityRecord } from '../cluster/files/mod.ts';
+import { type IdentityRecord, identityMismatch, mayShareTimeline, readIdentityRecord } from '../cluster/files/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { lastEntry, MemberFiles } from '../replay/mod.ts';
 import { sideFiles } from './backup-folder.ts';

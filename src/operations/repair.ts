@@ -1,15 +1,21 @@
-import { existsSync, mkdirSync, realpathSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { SECOND_NS } from '../agrona/internal.ts';
-import { askLeader, doubtAbout } from '../cluster/admin/mod.ts';
-import { ClusterMarkFile, type MemberDirectory, readRepairNote, writeRepairNote } from '../cluster/files/mod.ts';
-import { isInOnePlace } from '../launch/internal.ts';
+import { askLeaderHistory } from '../cluster/admin/mod.ts';
+import {
+  ClusterMarkFile,
+  type LogHistory,
+  type MemberDirectory,
+  type Proof,
+  readRepairNote,
+} from '../cluster/files/mod.ts';
+import { dataIn, StoppedLog } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
-import { makePrivateDirectory, nativePlatform } from '../platform/native/internal.ts';
+import { nativePlatform } from '../platform/native/internal.ts';
 import { sideFiles } from './backup-folder.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
 import { lockDirectory } from './lock-directory.ts';
-import { giveOwnerOf, setAside } from './set-aside.ts';
+import { giveOwnerOf } from './set-aside.ts';
 
 /** A member writes the time into its mark file every second. */
 const ACTIVE_MS: number = 3000;
@@ -22,40 +28,53 @@ interface RepairOptions extends AdminOptions {
   readonly confirm: (doubt: string) => Promise<boolean>;
 }
 
+interface Repaired {
+  /** The folder of the old log. */
+  readonly path: string;
+  /** What is known about it: the leader has all of it, it may lack some, or nothing can be proved. */
+  readonly proof: Proof;
+}
+
 /**
- * Sets the data of a member aside, if the others have all that it has committed. At its next start, the member copies their data.
+ * Sets the log of a member aside, if the others have all that it has committed. At its next start, the member copies their data.
  * It neither votes nor founds a cluster before that.
- * @returns where the old data is; undefined if nothing was changed
+ * @returns undefined if nothing was changed
  * @throws AeronError ACTIVE_MARK_FILE, CONFIGURATION
  */
-export async function repair({ directory: given, confirm, ...options }: RepairOptions): Promise<string | undefined> {
-  if (!['cluster', 'archive'].some((name) => existsSync(join(given, name))) || existsSync(join(given, 'backup.json'))) {
+export async function repair({ directory: given, confirm, ...options }: RepairOptions): Promise<Repaired | undefined> {
+  const platform = nativePlatform();
+  const root = existsSync(given) ? realpathSync(given) : given;
+  const directory = dataIn(root, platform) ?? sideFiles(root);
+  if (![directory.clusterDir, directory.archiveDir].some(existsSync) || directory.has('backup.json')) {
     throw new AeronError(
       'CONFIGURATION',
       `${given} is not the data directory of a member, such as data/bank-0, with the folders cluster and archive`,
     );
   }
-  const directory = sideFiles(realpathSync(given));
   if (readRepairNote(directory) === 'emptied') {
     throw new AeronError(
       'CONFIGURATION',
       `the data of ${given} is set aside already. Start the member, which then copies that of the leader`,
     );
   }
-  const unlock = lockDirectory(directory.root);
+  const unlock = lockDirectory(root);
   try {
     refuseRunning(directory);
-    const doubt = await findDoubt(directory, options);
+    const leader = await askLeader(options);
+    const log = new StoppedLog(platform, directory);
+    const elsewhere = existsSync(directory.clusterDir)
+      ? undefined
+      : `The folder cluster of ${root} is missing, or is elsewhere. If so, move it aside yourself as well`;
+    const { proof, doubt = elsewhere } = log.compareWith(leader);
     if (doubt !== undefined && !(await confirm(doubt))) {
       return undefined;
     }
     refuseRunning(directory);
-    const old = join(setAside(directory.root), basename(directory.root));
-    makePrivateDirectory(directory.root);
-    mkdirSync(directory.clusterDir);
-    writeRepairNote(directory, 'emptied');
-    giveOwnerOf(old, [directory.root, directory.clusterDir, directory.path('needs-repair')]);
-    return old;
+    const path = log.setAside('`aeron repair` was run', doubt !== undefined);
+    const inside = readdirSync(path, { recursive: true, encoding: 'utf8' }).map((name) => join(path, name));
+    const markers = (['replaced', 'joining', 'needs-repair'] as const).map((name) => directory.path(name));
+    giveOwnerOf([directory.archiveDir, root].find(existsSync)!, [directory.clusterDir, ...markers, path, ...inside]);
+    return { path, proof: doubt === undefined ? proof : 'lacks' };
   } finally {
     unlock();
   }
@@ -80,10 +99,7 @@ function refuseRunning({ root, clusterDir }: MemberDirectory): void {
   }
 }
 
-async function findDoubt(directory: MemberDirectory, options: AdminOptions): Promise<string | undefined> {
+async function askLeader(options: AdminOptions): Promise<LogHistory | undefined> {
   await using connection = await openConnection(options, ANSWER_TIMEOUT_NS);
-  const doubt = doubtAbout(nativePlatform(), directory, await connection.run(askLeader(connection)));
-  return doubt !== undefined || isInOnePlace(directory)
-    ? doubt
-    : `The folder cluster or archive of ${directory.root} is missing, or is elsewhere. If so, move it aside yourself as well`;
+  return await connection.run(askLeaderHistory(connection));
 }

@@ -93,6 +93,11 @@ export class SimulatedMember {
     return this.#isStarting || this.#isPaused || (this.#workNs > 0 && this.isRunning);
   }
 
+  /** @internal Those of its components. */
+  get processes(): readonly SimulatedProcess[] {
+    return this.#processes;
+  }
+
   /** Whether the member has any processes, dead or alive. */
   get isThere(): boolean {
     return this.#processes.length > 0;

@@ -385,7 +385,8 @@ describe('aeron restore', () => {
     await shell.lines('backup h1:1 --file ~/a.tgz');
     assert.match((await shell.lines('restore ~/a.tgz --to ~/to --until 192.1')).join(), /The member ids are 1, 3\./);
     assert.deepEqual([read('to/skipped-calls'), read('to/set-aside/1/skipped-calls')], ['192.1\n', '192.1\n288.0']);
-    assert.deepEqual(JSON.parse(read('to/cluster/identity.json')), {
+    const { checksum: _, ...identity } = JSON.parse(read('to/cluster/identity.json'));
+    assert.deepEqual(identity, {
       cluster: FIRST.cluster,
       ancestors: [{ timeline: FIRST.timeline, forkPosition: 192 }],
     });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -136,6 +137,36 @@ describe('docs/aeron/migrating-from-java.md', () => {
       /^same: the state.*\nsame: 120 replies.*\nsame: 3 expired timers.*\nsame: .*its own snapshot at 16 .*\nsame: .*the member's snapshot/m,
     );
     assert.deepEqual([state.code, reply.code, timer.code, right.code], [1, 1, 1, 0]);
+  });
+
+  it('repairs an adopted member from a leader of Java, and goes back to Java', async () => {
+    const leaderId = await leaderSeenBy(cluster.members[0]!);
+    const member = cluster.members[(leaderId + 1) % 3]!;
+    const home = homeOf(member);
+    const serve = async () => {
+      await untilLeader(member);
+      buy(5);
+      await until('new orders', () => isSold(lastOrder), PATIENCE_MS);
+    };
+    await running[member.id]!.kill('SIGTERM');
+    await member.stop();
+    await startPort(member);
+    await serve();
+    assert.equal(await running[member.id]!.kill('SIGTERM'), 0);
+    const repair = stage.aeron(['repair', cluster.clusterMembers, '--dir', home]);
+    assert.equal(await repair.exit(), 0, repair.output);
+    const [, old] = /The old data is in (\S+)\. /.exec(repair.output)!;
+    await startPort(member);
+    await running[member.id]!.line(/has copied log and snapshots from the leader/, PATIENCE_MS);
+    await serve();
+    assert.equal(await leaderSeenBy(member), leaderId);
+    assert(existsSync(join(home, 'java-compatible')) && !existsSync(join(home, `member-${member.id}`)));
+    // Java's leader has no marks, and the member has replayed none, so only the lengths were compared.
+    assert(readdirSync(join(old!, 'archive')).includes('0-0.rec'));
+    assert.equal(await running[member.id]!.kill('SIGTERM'), 0);
+    startJava(member);
+    await serve();
+    await member.tool('describe');
   });
 
   it('replaces all members under load, fails over, and goes back to Java, without contradicting a reply', async () => {

@@ -75,7 +75,7 @@ describe('aeron repair', () => {
     await start(0, 1);
     assert.deepEqual([await count(), await count(), await count()], [2, 3, 4]);
     assert.match(await repair(2, 1), /lacks entries that this member has committed/);
-    assert(!existsSync(`${dir}/replaced`));
+    assert(!existsSync(`${dir}/member-2/cluster/replaced`));
     const [, old] = /The old data is in (\S+)\. Keep it/.exec(await repair(2, 0, '--yes'))!;
     assert(readdirSync(`${old}/archive`).some((name) => name.endsWith('.rec')));
     await start(2);
@@ -87,6 +87,8 @@ describe('aeron repair', () => {
     assert.match(await repair(0, 1), /is set aside already/);
     await start(0);
     await untilHealthy();
+    await until('the old log is released', () => !existsSync(`${dir}/member-0/cluster/replaced`));
+    assert(existsSync(old!));
     await lead(0);
     assert.equal(await count(), 6);
   });
@@ -153,9 +155,9 @@ describe('a member that cannot read its files', () => {
     await start(0, 1);
     assert.equal(await count(), 2);
     await start(2);
-    assert(existsSync(`${dir}/member-2/.auto-repair/archive`));
+    assert.match(lines.join(), /Its old log is in \S+member-2\/cluster\/replaced/);
     await untilHealthy();
-    await until('the old files are deleted', () => !existsSync(`${dir}/member-2/.auto-repair`));
+    await until('the old files are deleted', () => !existsSync(`${dir}/member-2/cluster/replaced`));
     await lead(2);
     assert.equal(await count(), 3);
   });

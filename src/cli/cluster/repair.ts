@@ -12,9 +12,7 @@ export async function repair(line: AdminLine<{ dir: string; yes: boolean }>): Pr
     );
   }
   const options = await adminOptionsOf(line);
-  let hasDoubt = false;
   const confirm = async (doubt: string): Promise<boolean> => {
-    hasDoubt = true;
     console.error(`WARNING: ${doubt}.`);
     const withoutTerminal = 'nothing was changed. To set the data aside anyway, add --yes';
     return yes === true || confirmed('Set the data aside anyway?', withoutTerminal, options.signal);
@@ -24,10 +22,13 @@ export async function repair(line: AdminLine<{ dir: string; yes: boolean }>): Pr
     console.error('Nothing was changed.');
     return 1;
   }
+  const where = `The old data is in ${old.path}`;
   console.log(
-    hasDoubt
-      ? `The old data is in ${old}. Keep it: it may have the only copy of calls.`
-      : `The leader has all that this member had committed. The old data is in ${old}; delete it once the member is ready.`,
+    {
+      contains: `The leader has all that this member had committed. ${where}; the member deletes it once it has the copy.`,
+      unknown: `${where}. The member deletes it only if the copy proves to contain it; \`aeron doctor\` names it otherwise.`,
+      lacks: `${where}. Keep it: it may have the only copy of calls.`,
+    }[old.proof],
   );
   console.log('Start the member. It copies the data of the leader, and votes when it has caught up.');
   console.log('"Repair a member" in docs/operate/troubleshooting.md says how to check that.');

@@ -7,9 +7,9 @@
 export { handOver } from './announce-snapshots.ts';
 export { type Asking, askMember } from './ask-member.ts';
 export { findSource, isOfType, keyAdvice } from './find-source.ts';
+export { askLeaderHistory } from './leader-history.ts';
 export { describeRecording, MemberArchive } from './member-archive.ts';
 export { ADMIN_OPTIONS, type AdminContext, createAdminContext } from './options.ts';
-export { type BackupOffer, mayShareTimeline, positionOf, queryBackup, storeOffer } from './query-backup.ts';
+export { type BackupOffer, positionOf, queryBackup, storeOffer } from './query-backup.ts';
 export { Questions } from './questions.ts';
-export { askLeader, doubtAbout, isFileDamage } from './repair-check.ts';
 export { type ChangeRequest, requestChange } from './request-change.ts';

@@ -33,6 +33,8 @@ export interface BackupOffer {
   readonly commitPositionCounterId: number;
   readonly leaderMemberId: number;
   readonly leadershipTermId: number;
+  /** The position at which that term begins. */
+  readonly termBaseLogPosition: number;
   /** The id of the member that has answered. */
   readonly memberId: number;
   /** The latest snapshots of the services, followed by that of the consensus module; empty when there are none. */
@@ -93,15 +95,6 @@ export function positionOf(snapshots: readonly Snapshot[]): number {
   return snapshots.at(-1)?.logPosition ?? 0;
 }
 
-/**
- * Whether two logs can be on one timeline. Without an id, as for data of an earlier release or just after a restore, that takes
- * the same fork, or none.
- */
-export function mayShareTimeline(a: IdentityRecord, b: IdentityRecord): boolean {
-  const forkOf = ({ ancestors }: IdentityRecord) => `${ancestors.at(-1)?.timeline} ${ancestors.at(-1)?.forkPosition}`;
-  return a.timeline === undefined || b.timeline === undefined ? forkOf(a) === forkOf(b) : a.timeline === b.timeline;
-}
-
 /** Stores the side files that belong to a copy of the log: its identity, and the skipped calls in addition to known ones. */
 export function storeOffer(directory: MemberDirectory, { lineage, skippedCalls }: BackupOffer): void {
   const own = lineage && readIdentity(directory);
@@ -146,6 +139,7 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
     isPlain: isPlain === true && service === undefined,
     marks: areTermMarks(marks, MAX_KEPT_MARKS) ? marks : undefined,
     leadershipTermId: response.lastLeadershipTermId(),
+    termBaseLogPosition: response.lastTermBaseLogPosition(),
     timeMs: typeof timeMs === 'number' ? timeMs : undefined,
     undoPoints: parseUndoPoints(`${undoPoints}`),
     logRecordingId: response.logRecordingId(),

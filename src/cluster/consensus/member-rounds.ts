@@ -30,6 +30,7 @@ import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
 import type { Purger } from './snapshots/purger.ts';
+import type { OldLogs } from './start/old-logs.ts';
 
 const SLOW_TICK_INTERVAL_NS = 10 * MILLISECOND_NS;
 /**
@@ -46,6 +47,7 @@ export interface MemberRoundsParts extends MemberBase {
   readonly health: HealthMonitor;
   readonly progress: LeaderProgress;
   readonly purger: Purger;
+  readonly oldLogs: OldLogs;
   readonly archive: AeronArchive;
   readonly clients: ClientSide;
   readonly logSide: LogSide;
@@ -299,6 +301,7 @@ export class MemberRounds {
     this.#tick.earlySnapshotLength = disk.earlySnapshotLength;
     this.#p.health.poll();
     purger.poll(nowNs);
+    this.#p.oldLogs.poll(nowNs);
     this.#p.controls.poll();
     this.#p.stops?.poll();
     let workCount = this.pollArchive() + peers.slowTick(nowNs);

@@ -35,9 +35,10 @@ import { LogSide } from './sides/log-side.ts';
 import { PeerSide } from './sides/peer-side.ts';
 import { Purger } from './snapshots/purger.ts';
 import { replicateStandbySnapshots } from './snapshots/standby-snapshots.ts';
-import { findDamage, terminateIfDamaged } from './start/find-damage.ts';
+import { terminateIfDamaged } from './start/find-damage.ts';
 import type { MemberConnections } from './start/member-connections.ts';
 import { startMember } from './start/member-start.ts';
+import { OldLogs } from './start/old-logs.ts';
 import { recover } from './start/recovery.ts';
 import { restoreRecordingLog } from './start/restore-recording-log.ts';
 import { startFromLeader } from './start/start-from-leader.ts';
@@ -214,27 +215,20 @@ export class Member {
       snapshotRecording,
       lists: log.lists,
     };
+    const repairing = { admission, background, core };
+    const repair = new SelfRepair({ ...files, ...repairing, failures });
+    const oldLogs = new OldLogs({ ...files, ...repairing, commitPosition: counters.commitPosition });
     this.starting = startMember({
       ...base,
       core,
       executor,
       restoreRecordingLog: () => restoreRecordingLog(files),
       startFromLeader: () =>
-        startFromLeader({
-          ...files,
-          core,
-          admission,
-          links,
-          consensus: peers.consensus,
-          copier,
-          background,
-          findDamage: () => findDamage(files),
-        }),
+        startFromLeader({ ...files, ...repairing, links, consensus: peers.consensus, copier, oldLogs, repair }),
       replicateStandbySnapshots: copyStandbySnapshots,
       recover: () => recover({ ...files, snapshotListener: logSide.handler, replicated, services, counters }),
     });
     const disk = new DiskRoom(context, report);
-    const repair = new SelfRepair({ ...files, admission, core, failures });
     this.rounds = new MemberRounds({
       ...base,
       core,
@@ -258,6 +252,7 @@ export class Member {
         repair,
       }),
       purger: new Purger({ ...files, core, snapshotCount: counters.snapshotCount, disk, background, failures }),
+      oldLogs,
       archive,
       clients,
       logSide,

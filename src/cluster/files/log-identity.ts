@@ -2,6 +2,7 @@ import { AeronError, PlatformError } from '../../platform/mod.ts';
 import { SBE_RULES, type SbeRules } from '../../sbe/rules/mod.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { REPLACEMENT_ADVICE } from './replacement-advice.ts';
+import { sealed, unsealed } from './sealed-json.ts';
 
 /** Older timelines are forgotten, and then count as unrelated. */
 const MAX_ANCESTORS = 8;
@@ -47,7 +48,7 @@ export function identityIn({ cluster, timeline, ancestors, sbe }: IdentityRecord
 /** @throws AeronError INVALID_NODE_STATE when the file is damaged */
 export function readIdentityRecord(directory: MemberDirectory): IdentityRecord {
   const record = directory.has('identity.json')
-    ? (parseIdentity(directory.read('identity.json') ?? '') ?? parseIdentity(directory.read('identity.copy') ?? ''))
+    ? (recordIn(directory.read('identity.json')) ?? recordIn(directory.read('identity.copy')))
     : { ancestors: [] };
   if (record === undefined) {
     throw new AeronError(
@@ -62,19 +63,34 @@ export function readIdentityRecord(directory: MemberDirectory): IdentityRecord {
 export function writeIdentity(directory: MemberDirectory, identity: IdentityRecord): void {
   // A crash must not leave an outdated copy.
   directory.replace('identity.copy', undefined);
-  directory.replace('identity.json', `${JSON.stringify(identity)}\n`);
+  directory.replace('identity.json', `${sealed(identity)}\n`);
+}
+
+/** Returns undefined for a damaged file. Those of versions before 0.7.0 have no checksum. */
+function recordIn(text = ''): IdentityRecord | undefined {
+  return hasChecksum(text) && unsealed(text) === undefined ? undefined : parseIdentity(text);
+}
+
+function hasChecksum(text: string): boolean {
+  return text.includes('"checksum"');
 }
 
 /** Makes `identity.json` and its copy equal, which repairs the damaged one. On a full disk, that is left to the next call. */
 export function mirrorIdentity(directory: MemberDirectory): void {
   const [text, copy] = [directory.read('identity.json'), directory.read('identity.copy')];
-  const isDamaged = directory.has('identity.json') && parseIdentity(text ?? '') === undefined;
+  const source = [text, copy].find((each) => recordIn(each) !== undefined);
+  const intact = source === undefined || hasChecksum(source) ? source : sealed(parseIdentity(source) ?? {});
   try {
-    if (isDamaged && parseIdentity(copy ?? '') !== undefined) {
-      directory.replace('identity.json', `${copy}\n`);
-    } else if (!isDamaged && text !== copy) {
+    if (!directory.has('identity.json')) {
       directory.replace('identity.copy', undefined);
-      directory.replace('identity.copy', text && `${text}\n`);
+    } else if (intact !== undefined) {
+      if (text !== intact) {
+        directory.replace('identity.json', `${intact}\n`);
+      }
+      if (copy !== intact) {
+        directory.replace('identity.copy', undefined);
+        directory.replace('identity.copy', `${intact}\n`);
+      }
     }
   } catch (error) {
     if (!(error instanceof PlatformError && error.isDiskFull)) {
@@ -121,6 +137,15 @@ export function parseIdentity(text: string): IdentityRecord | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Whether two logs can be on one timeline. Without an id, as for data of an earlier release or just after a restore, that takes
+ * the same fork, or none.
+ */
+export function mayShareTimeline(a: IdentityRecord, b: IdentityRecord): boolean {
+  const forkOf = ({ ancestors }: IdentityRecord) => `${ancestors.at(-1)?.timeline} ${ancestors.at(-1)?.forkPosition}`;
+  return a.timeline === undefined || b.timeline === undefined ? forkOf(a) === forkOf(b) : a.timeline === b.timeline;
 }
 
 export function describeIdentity({ cluster, timeline, ancestors }: IdentityRecord): string {

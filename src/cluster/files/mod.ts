@@ -9,7 +9,7 @@
  *     cluster-mark-service-0.dat   ClusterMarkFile   the same of a service container
  *     cluster-mark.lnk, ...        where the mark files are, if they have a directory of their own
  *
- * `MemberDirectory` owns the files that this project adds.
+ * `MemberDirectory` names them and the files that this project adds. `replace-log.ts` sets a log aside, and deletes it.
  *
  * In use:
  *
@@ -30,6 +30,7 @@ export {
 } from './cluster-mark-file.ts';
 export { NULL_VALUE } from './deprecated.ts';
 export { type LagNote, readLagNote, writeLagNote } from './lag-note.ts';
+export { isForeign, type LogHistory, liveHistory, type Proof, prove, storedHistory } from './log-history.ts';
 export {
   beginTimeline,
   describeIdentity,
@@ -37,6 +38,7 @@ export {
   identityIn,
   identityMismatch,
   type LogIdentity,
+  mayShareTimeline,
   mirrorIdentity,
   parseIdentity,
   readIdentity,
@@ -59,6 +61,16 @@ export {
 } from './recording-log-entry.ts';
 export type { RecordingExtent, RecordingLookUp, RecoveryLog, RecoveryPlan, Snapshot } from './recovery-plan.ts';
 export { type RepairNote, readRepairNote, writeRepairNote } from './repair-note.ts';
+export {
+  type Aside,
+  deleteAsides,
+  listAsides,
+  moveRecordings,
+  recordingsAside,
+  recordingsOf,
+  setAside,
+  writeNote,
+} from './replace-log.ts';
 export { REPLACEMENT_ADVICE } from './replacement-advice.ts';
 export { sealed, unsealed } from './sealed-json.ts';
 export { addSkippedCalls } from './skipped-calls.ts';
@@ -70,6 +82,7 @@ export {
   MAX_SENT_MARKS,
   readTermMarks,
   type TermMark,
+  termMark,
 } from './term-mark.ts';
 export {
   addUndoPoint,

@@ -1,3 +1,4 @@
+import type { IdentityRecord } from './log-identity.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { sealed, unsealed } from './sealed-json.ts';
 
@@ -10,6 +11,10 @@ import { sealed, unsealed } from './sealed-json.ts';
  * begins between `from` and there. Marks may therefore be lost in any order, without causing a false alarm.
  */
 export type TermMark = readonly [from: number, position: number, time: number];
+
+export function termMark(from: number, position: number, timestamp: bigint): TermMark {
+  return [Math.min(from, position), position, Number(BigInt.asUintN(32, timestamp))];
+}
 
 /** Returns the first position at which two lists of marks contradict each other; undefined if they do not. */
 export function findFork(marks: readonly TermMark[], others: readonly TermMark[]): number | undefined {
@@ -40,11 +45,21 @@ interface StoredMarks {
   readonly marks: readonly TermMark[];
 }
 
-export function formatTermMarks(stored: StoredMarks): string {
-  return sealed(stored);
+export function formatTermMarks(marks: readonly TermMark[], { timeline }: IdentityRecord, recordingId: number): string {
+  return sealed({ log: `${timeline}/${recordingId}`, marks } satisfies StoredMarks);
 }
 
-/** Returns undefined if the file is missing or damaged. It is not synced, so a power cut may have torn it. */
-export function readTermMarks(directory: MemberDirectory): StoredMarks | undefined {
-  return unsealed<StoredMarks>(directory.read('term-marks'));
+/**
+ * Returns none if the file is missing, damaged, or of a log that was restored or replaced. It is not synced, so a power cut may have
+ * torn it. The identity and the recording of the log are undefined if they are unknown.
+ */
+export function readTermMarks(
+  directory: MemberDirectory,
+  identity: IdentityRecord | undefined,
+  recordingId: number | undefined,
+): readonly TermMark[] {
+  const { log = '', marks = [] } = unsealed<StoredMarks>(directory.read('term-marks')) ?? {};
+  const [timeline, id] = log.split('/');
+  const isOfTimeline = identity === undefined || timeline === `${identity.timeline}`;
+  return isOfTimeline && (recordingId === undefined || id === `${recordingId}`) ? marks : [];
 }

@@ -11,4 +11,13 @@
  *     const { startPosition, heldRecordingId } = yield* purge(archive, plan);
  */
 export { listRecordings, type Purged, purge, purgeUnlessReplayed } from './purge.ts';
-export { erasedStartFor, isQuiet, KEPT_SNAPSHOTS, type PurgePlan, planPurge, startFor } from './purge-plan.ts';
+export {
+  erasedStartFor,
+  isOfLog,
+  isQuiet,
+  KEPT_SNAPSHOTS,
+  type PurgePlan,
+  planPurge,
+  SERVICE_SNAPSHOT_STREAM_ID,
+  startFor,
+} from './purge-plan.ts';

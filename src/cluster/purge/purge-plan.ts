@@ -7,6 +7,17 @@ export const KEPT_SNAPSHOTS = 2;
 /** The aligned length of the log entry that requests a snapshot. It ends at the position of the snapshot. */
 const REQUEST_LENGTH = 96;
 
+/** Services record their snapshots on this stream, unless the property of the consensus module's stream is set. */
+export const SERVICE_SNAPSHOT_STREAM_ID = 106;
+
+/** Whether a recording is of the stream of the log, or of one of snapshots. The defaults are those of the options. */
+export function isOfLog(
+  { streamId }: { readonly streamId: number },
+  { logStreamId = 100, snapshotStreamId = 107 }: { logStreamId?: number; snapshotStreamId?: number } = {},
+): boolean {
+  return [logStreamId, snapshotStreamId, SERVICE_SNAPSHOT_STREAM_ID].includes(streamId);
+}
+
 /** A recording in the archive of a member. */
 export interface StoredRecording {
   readonly recordingId: number;

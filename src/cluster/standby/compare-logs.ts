@@ -1,7 +1,7 @@
 import type { Procedure } from '../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode, type RecordingDescriptor } from '../../archive/client/mod.ts';
-import { type BackupOffer, type MemberArchive, mayShareTimeline, positionOf } from '../admin/mod.ts';
-import { describeIdentity, type MemberDirectory, readIdentity } from '../files/mod.ts';
+import { type BackupOffer, type MemberArchive, positionOf } from '../admin/mod.ts';
+import { describeIdentity, type MemberDirectory, mayShareTimeline, readIdentity } from '../files/mod.ts';
 import { shareMember } from './followed-members.ts';
 import type { LogFrame, StandbyLog } from './standby-log.ts';
 

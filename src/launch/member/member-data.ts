@@ -94,13 +94,14 @@ function isForeign(directory: MemberDirectory): boolean {
 }
 
 /** Java lets programs choose the names of both folders. */
-function dataIn(root: string, platform: Platform): MemberDirectory | undefined {
+export function dataIn(root: string, platform: Platform): MemberDirectory | undefined {
   const folders = foldersIn(root, platform);
-  const [clusterDir, archiveDir] = [RecordingLog.FILE_NAME, CATALOG].map((file) =>
-    folders.find((folder) => readable(() => platform.files.exists(`${folder}/${file}`))),
-  );
+  const folderWith = (...names: string[]): string | undefined =>
+    folders.find((folder) => names.some((name) => readable(() => platform.files.exists(`${folder}/${name}`))));
+  // A repair takes these files away for a while.
+  const clusterDir = folderWith(RecordingLog.FILE_NAME) ?? folderWith('joining');
+  const archiveDir = folderWith(CATALOG) ?? (clusterDir && folderWith('archive-mark.dat'));
   const directory = new MemberDirectory(platform.files, root, clusterDir, archiveDir);
-  // A repair empties the folders of a member for a while.
   return (clusterDir && archiveDir) || readable(() => directory.has('member-count')) ? directory : undefined;
 }
 

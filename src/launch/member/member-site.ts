@@ -101,7 +101,6 @@ export class MemberSite {
     let monitor: MonitorServer | undefined;
     const repair = new AutoRepair(files, this.#options, platform);
     const leave = (): void => {
-      repair.close();
       monitor?.close();
       leaveDirectory();
     };

@@ -1,5 +1,5 @@
 import { AeronError, MIB, parentOf } from '../../agrona/internal.ts';
-import type { MemberDirectory } from '../../cluster/files/mod.ts';
+import { type MemberDirectory, readRepairNote } from '../../cluster/files/mod.ts';
 import { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from '../../cluster/protocol/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 
@@ -16,7 +16,10 @@ const MIN_MEMORY = 40 * MIB;
 export function checkMemberCount(files: MemberDirectory, memberCount: number, platform: Platform): void {
   const { root: directory, clusterDir } = files;
   const before = readMemberCount(directory, platform);
-  if (before === undefined) {
+  if (readRepairNote(files) === 'emptied') {
+    // The file describes the log that was set aside.
+    writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
+  } else if (before === undefined) {
     if (platform.files.exists(`${directory}/archive/archive.catalog`)) {
       const file = memberCountFile(directory);
       const ofJava = `\nIf Java has written the data, pass that directory itself to serveMember instead: dir: '${directory}'`;

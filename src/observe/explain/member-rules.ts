@@ -29,6 +29,20 @@ export function findEndedMembers({ members }: Facts): Finding[] {
   return members.flatMap(findEnd);
 }
 
+export function findOldLogs({ members }: Facts): Finding[] {
+  return members.flatMap(({ id, view }) =>
+    (view?.oldLogs ?? []).map(({ path, reason, recordingIds }) => ({
+      sentence: `Member ${id} keeps an old log in ${path}. It was set aside because ${reason}.`,
+      advice:
+        'The member deletes it once it has a log that provably contains it. If it stays, it may have the only copy of calls: read it ' +
+        'with `aeron history`, and then delete or move the folder.' +
+        (recordingIds.length > 0 ? ` Its recordings ${recordingIds.join(', ')} may still be in the archive.` : '') +
+        ' See "Old logs" in docs/operate/troubleshooting.md.',
+      evidence: [{ source: path, text: 'an old log' }],
+    })),
+  );
+}
+
 export function findSlowDisks({ members }: Facts): Finding[] {
   return members.flatMap(findSlowDisk);
 }

@@ -167,6 +167,25 @@ const KINDS: readonly Kind[] = [
     advice: '`aeron cluster-tool <cluster dir> invalidate-latest-snapshot` makes it start from an earlier one.',
   },
   {
+    cause: 'awaited copy',
+    isObstacle: true,
+    pattern: /this member (?:(?:looks|waits) for a leader to copy from, because ([^:\n]+)|has no data, and waits)/,
+    explain: ([, reason = 'it has no data, and joins a running cluster'], who) =>
+      `${who} needs a copy of the leader's data, because ${reason}`,
+    advice:
+      'Start the other members, so that they have a leader. This one then copies its data, and keeps trying if that fails: see its ' +
+      'error log.',
+  },
+  {
+    cause: 'missing commit',
+    isObstacle: true,
+    pattern: /was committed up to position (\d+), and none of the running members has that much/,
+    explain: ([, position], who) =>
+      `${who} elects no leader, because the running members lack entries that were committed, up to position ${position}`,
+    advice: 'Start the other members. If they are lost, restart this one to continue without those entries.',
+    lasts: ({ member }) => member.isElecting,
+  },
+  {
     cause: 'refused client',
     pattern:
       /(invalid client version [\d.]+, cluster is [\d.]+|concurrent session limit|AUTHENTICATION_REJECTED[^",]*)/,

@@ -19,7 +19,14 @@ import {
   findSendErrors,
   findUnreadableFiles,
 } from './machine-rules.ts';
-import { findEndedMembers, findLags, findLateServices, findPauses, findSlowDisks } from './member-rules.ts';
+import {
+  findEndedMembers,
+  findLags,
+  findLateServices,
+  findOldLogs,
+  findPauses,
+  findSlowDisks,
+} from './member-rules.ts';
 import { findBrokenLinks, findUnreachableMembers, findWrongEndpoints } from './network-rules.ts';
 import type { Rule } from './rule.ts';
 import { findBusyServices, findSlowServices, findSuspendedHandlers } from './service-rules.ts';
@@ -42,6 +49,9 @@ export const RULES: readonly Rule[] = [
   { cause: 'fallen behind', severity: 'error' },
   { cause: 'directory in use', severity: 'error' },
   { cause: 'damaged snapshot', severity: 'error' },
+  { cause: 'awaited copy', severity: 'warning' },
+  { cause: 'missing commit', severity: 'error' },
+  { cause: 'old log', severity: 'warning', isNote: true, topic: 'archive', inCluster: findOldLogs },
   { cause: 'refused datagram', severity: 'error', topic: 'errors', onMachine: findSendErrors },
   { cause: 'lost long packets', severity: 'warning', topic: 'errors', onMachine: findLostLongPackets },
   { cause: 'wrong members string', severity: 'error', inCluster: findWrongEndpoints },

@@ -235,6 +235,7 @@ describe('the cluster id and the timeline', () => {
       ['identity.json', '{"cluster":'],
       ['identity.copy', '{'],
       ['identity.json', ''],
+      ['identity.json', before[0]?.replace(/(?<="timeline":")./, (digit) => (digit === '0' ? '1' : '0'))],
     ] as const) {
       for (const member of members) {
         directoryOf(member).replace(file, text);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { KIB, MIB } from '../../../src/agrona/internal.ts';
 import { MemberDirectory, readIdentityRecord, writeIdentity } from '../../../src/cluster/files/mod.ts';
 import { verifiedService } from '../../../src/cluster/service/mod.ts';
+import { StoppedLog } from '../../../src/launch/member/repair-files.ts';
 import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import { LOG_PORT } from '../../../src/simulation/member-components.ts';
 import type { SimulatedMember } from '../../../src/simulation/mod.ts';
@@ -50,6 +51,11 @@ const leaveFree = ({ disk }: SimulatedMember, length: number) =>
   disk.setCapacity(disk.totalLength - disk.usableLength + length);
 const garble = ({ host }: SimulatedMember, path: string) =>
   onHost(host, ({ files }) => files.writeWhole(path, files.readWhole(path).slice().fill(0x55, 0, 48)));
+
+const setAside = ({ host }: SimulatedMember, isKept: boolean) =>
+  onHost(host, (platform) =>
+    new StoppedLog(platform, new MemberDirectory(platform.files, '')).setAside('a test', isKept),
+  );
 
 const greeting = (text: string) =>
   verifiedService(
@@ -278,6 +284,48 @@ export const REMEDIES: readonly Remedy[] = [
       },
     ],
   ),
+  [
+    'awaited copy',
+    healthy(),
+    async ({ cluster, members }) => {
+      members.forEach((member) => void member.kill());
+      setAside(members[1], false);
+      cluster.restart(members[1]);
+      await cluster.shows(/needs a copy of the leader's data, because its data was set aside\.$/, /^Start the other/);
+      [members[0], members[2]].forEach((member) => void cluster.restart(member));
+    },
+  ],
+  [
+    'old log',
+    healthy(),
+    async ({ cluster, stage, members: [, follower] }) => {
+      follower.kill();
+      const path = setAside(follower, true);
+      cluster.restart(follower);
+      await stage.pass(5);
+      await cluster.shows(new RegExp(`keeps an old log in ${path}`), /delete or move the folder/);
+      onHost(follower.host, ({ files }) => files.removeTree(path));
+    },
+  ],
+  [
+    'missing commit',
+    healthy(),
+    async ({ cluster, stage, members: [leader, rolledBack, witness] }) => {
+      const old = stage.world.host('old disk', { addresses: ['10.0.9.1'] });
+      await stage.pass(1);
+      copyMember(rolledBack.host, old);
+      stage.world.link(leader.host.name, witness.host.name).set({ blockedPorts: [LOG_PORT] });
+      await stage.client();
+      await stage.pass(0.5);
+      leader.kill();
+      stage.world.link(leader.host.name, witness.host.name).set({ blockedPorts: [] });
+      rolledBack.wipe();
+      copyMember(old, rolledBack.host);
+      cluster.restart(rolledBack);
+      await cluster.shows(new RegExp(`^Member ${witness.id} elects no leader`), /^Start the other members/);
+      cluster.restart(leader);
+    },
+  ],
   [
     'wrong members string',
     SITUATIONS['wrong members string'],

@@ -8,6 +8,7 @@ import {
   becomeCandidate,
   hasVeto,
   isFirstChoice,
+  isQuorum,
   isQuorumCandidate,
   isQuorumLeader,
   isUnanimousCandidate,
@@ -39,6 +40,7 @@ export class Ballot {
   /** The number of ballots that this member has lost in this election. */
   #lostBallots = 0;
   #challenges = 0;
+  #isLossReported: boolean = false;
   /** The last vote of this member for a candidate. */
   #vote: Vote | undefined;
   /** The member that the last leader has named as its successor, until that has asked for votes; -1 for none. */
@@ -111,7 +113,33 @@ export class Ballot {
 
   get #mayLead(): boolean {
     const { commitPosition, membership } = this.#record.core;
-    return membership.mayLead(commitPosition);
+    return membership.mayLead(commitPosition) && !this.#lacksAnnounced(this.#record.appendPosition);
+  }
+
+  /**
+   * Whether a log ends before what a leader has announced as committed. It could only win with the help of a member that has lost
+   * entries. Once all members are there, waiting is useless: the best log has all that is left.
+   */
+  #lacksAnnounced(logPosition: number): boolean {
+    const { commit, members } = this.#record.core;
+    return logPosition < commit.announcedPosition && !members.every((member) => member.isHeard || member.isNonVoter);
+  }
+
+  #reportLostCommit(): void {
+    const { commit, config, members } = this.#record.core;
+    if (
+      !this.#isLossReported &&
+      this.#record.isStateOlderThan(config.startupCanvassTimeoutNs) &&
+      isQuorum(members, ({ isHeard }) => isHeard) &&
+      members.every(({ logPosition }) => this.#lacksAnnounced(logPosition))
+    ) {
+      this.#isLossReported = true;
+      this.#record.core.report(
+        `the log was committed up to position ${commit.announcedPosition}, and none of the running members has that much. One of ` +
+          'them has lost data, so this member waits for the others: start them. If they are lost, restart this member to ' +
+          'continue without those entries',
+      );
+    }
   }
 
   /** Called when this member has won the ballot, or is the only member. */
@@ -188,6 +216,9 @@ export class Ballot {
       );
       return undefined;
     }
+    if (!isOwnLogLonger && this.#lacksAnnounced(request.logPosition)) {
+      return undefined;
+    }
     // The term is on the disk before the vote is sent: after a restart, this member must not vote in that term again.
     // Entries that only this member has may be committed, so it does not vote for a leader that lacks them.
     core.proposeCandidateTermId(request.candidateTermId, record.logPosition);
@@ -256,6 +287,7 @@ export class Ballot {
       return enter(ElectionState.NOMINATE, 'the leader hands over to this member');
     }
     this.#canvassOnInterval();
+    this.#reportLostCommit();
     if (core.membership.isUncertain && this.#record.isStateOlderThan(2 * config.leaderHeartbeatTimeoutNs)) {
       return fail('there is no leader, and this member cannot lead before it has read its log');
     }

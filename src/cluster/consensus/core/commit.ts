@@ -21,6 +21,8 @@ interface Core {
  *     a follower    its log has entered the term, whose leader has announced the position   takeAnnouncement
  */
 export class Commit {
+  /** The most that a leader has announced as committed since the last election. The log of this member may end before it. */
+  announcedPosition: number = 0;
   readonly #core: Core;
   #position: number;
   /** The highest position for which there was a proof. Services may still be on their way there when the tenure ends. */
@@ -79,11 +81,17 @@ export class Commit {
     }
   }
 
+  /** Called with a position that is committed, although this member may be unable to tell whether its log has the same entries. */
+  hear(position: number): void {
+    this.announcedPosition = Math.max(this.announcedPosition, position);
+  }
+
   /** Entries of earlier terms are committed all at once. A lower position only shows how far the members have copied. */
   #prove(tenure: Tenure, position: number): void {
     if (position > tenure.commitPosition && position >= tenure.termBaseLogPosition) {
       tenure.commitPosition = position;
       this.#provenPosition = Math.max(this.#provenPosition, position);
+      this.hear(position);
     }
   }
 

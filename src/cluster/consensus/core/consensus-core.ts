@@ -685,6 +685,7 @@ export class ConsensusCore {
       state.membership.expire(Number.POSITIVE_INFINITY, leader);
     }
     state.commit.advanceTo(logPosition);
+    state.commit.announcedPosition = tenure.commitPosition;
     tenure.timeOfLastHeartbeatNs = state.nowNs;
     // Members that join later find a running cluster.
     tenure.isStartup = false;
@@ -840,6 +841,9 @@ export class ConsensusCore {
   #onLeaderMessage(message: NewLeadershipTerm | CommitPosition | LogPurged): void {
     const state = this.#state;
     state.timeOfLastLeaderUpdateNs = state.nowNs;
+    if (message.type === 'newLeadershipTerm' && message.isUnstamped !== true) {
+      state.commit.hear(message.commitPosition);
+    }
     if (message.type === 'logPurged') {
       this.#election?.onLeader(message);
     } else if (message.leaderMemberId === this.followedMemberId) {

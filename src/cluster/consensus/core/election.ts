@@ -280,7 +280,7 @@ export class Election {
       this.#isReplayFailureReported = true;
       core.report(
         'this member could not replay its log, and lets others lead for now. If it cannot after a restart' +
-          ' either, and the others have a leader: stop it, remove its archive and cluster directories, and start it again',
+          ' either, and the others have a leader: stop it, run `aeron repair`, and start it again',
       );
     }
     this.abstain();

@@ -9,11 +9,16 @@ import type { Aeron } from '../../../client/internal.ts';
 import type { ClusterEventLog } from '../../../events/mod.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
 import type { RecordingLog, Snapshot } from '../../files/mod.ts';
+import { ClusterError } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import { awaitStopPosition } from './log-recording.ts';
 import { RecordingReplication, type ReplicationPurpose } from './log-replication.ts';
+
+/** The number of attempts in a row that may end without having copied anything. */
+const MAX_FUTILE_ATTEMPTS: number = 3;
+const MAX_REMEMBERED_FAILURES: number = 16;
 
 export interface RecordingCopierParts {
   readonly view: MemberView;
@@ -33,8 +38,8 @@ export interface RecordingCopierParts {
 /** Copies recordings from the archives of other nodes into the archive of this node. */
 export class RecordingCopier {
   readonly #p: RecordingCopierParts;
-  /** Failed copies whose replication the archive has not stopped yet. */
-  readonly #failed = new Set<RecordingReplication>();
+  /** The latest failed copies. The archive may report their errors much later. */
+  #failed: readonly RecordingReplication[] = [];
 
   constructor(parts: RecordingCopierParts) {
     this.#p = parts;
@@ -80,8 +85,8 @@ export class RecordingCopier {
   }
 
   /**
-   * Copies a recording, up to `stopPosition` if it is given. A copy that ends too early is continued. Returns the id of
-   * the copy.
+   * Copies a recording, up to `stopPosition` if it is given. A copy that ends too early is continued while it grows.
+   * Returns the id of the copy.
    * @throws ClusterError REPLICATION_FAILED when it makes no progress for too long; ArchiveError
    */
   *copyRecording(
@@ -91,7 +96,7 @@ export class RecordingCopier {
   ): Procedure<number> {
     const { archive, background, events, signalListeners, view } = this.#p;
     let dstRecordingId: number | undefined;
-    for (;;) {
+    for (let copied = NULL_VALUE, futileCount = 0; ; ) {
       const replication = this.#newReplication(endpoint, srcRecordingId, {
         ...(stopPosition === undefined ? {} : { stopPosition }),
         ...(dstRecordingId === undefined ? {} : { dstRecordingId }),
@@ -109,12 +114,21 @@ export class RecordingCopier {
         const { hasSynced, recordingId } = replication;
         // The signal with the stop position may arrive after the signal of the end; without it, the copy cannot be
         // continued.
-        if (hasSynced || (yield* awaitStopPosition(archive, recordingId)) === stopPosition) {
+        const end = hasSynced ? stopPosition : yield* awaitStopPosition(archive, recordingId);
+        if (end === stopPosition) {
           return recordingId;
         }
+        futileCount = end! > copied ? 0 : futileCount + 1;
+        if (futileCount === MAX_FUTILE_ATTEMPTS) {
+          throw new ClusterError(
+            'REPLICATION_FAILED',
+            `the copy of recording ${srcRecordingId} from ${endpoint} keeps ending at position ${end}`,
+          );
+        }
+        copied = end!;
         dstRecordingId = recordingId;
       } catch (error) {
-        this.#failed.add(replication);
+        this.#failed = [...this.#failed, replication].slice(-MAX_REMEMBERED_FAILURES);
         background.addCleanUp(this.#discard(replication, onSignal));
         throw error;
       }
@@ -123,7 +137,7 @@ export class RecordingCopier {
 
   /** Whether an error that the archive has sent without a request concerns a copy that has already failed. */
   isKnown({ correlationId }: ArchiveError): boolean {
-    return [...this.#failed].some(({ id }) => id === correlationId);
+    return this.#failed.some(({ id }) => id === correlationId);
   }
 
   /**
@@ -168,7 +182,6 @@ export class RecordingCopier {
       yield* replication.stop();
     } finally {
       this.#p.signalListeners.delete(onSignal);
-      this.#failed.delete(replication);
     }
     if (replication.recordingId !== NULL_VALUE) {
       yield* this.purge(replication.recordingId);

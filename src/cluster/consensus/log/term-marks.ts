@@ -2,12 +2,14 @@ import { type FileSystem, PlatformError } from '../../../platform/mod.ts';
 import {
   findFork,
   formatTermMarks,
+  isValidTerm,
   MAX_KEPT_MARKS,
   type MemberDirectory,
   type RecordingLog,
-  readIdentity,
+  readIdentityRecord,
   readTermMarks,
   type TermMark,
+  termMark,
 } from '../../files/mod.ts';
 
 /** The marks of the latest terms in the committed log of this member, and their file. See `TermMark`. */
@@ -30,21 +32,31 @@ export class TermMarks {
 
   /** Called when the member begins to apply its log, which ends at `appendPosition`, from a position. */
   load(logPosition: number, appendPosition: number): void {
-    this.#from = logPosition;
-    const stored = readTermMarks(this.#directory);
-    if (stored?.log === this.#logName) {
-      this.list = stored.marks.filter(([, position]) => position <= appendPosition);
-    }
+    const recordingLog = this.#recordingLog;
+    const identity = readIdentityRecord(this.#directory);
+    const stored = readTermMarks(this.#directory, identity, recordingLog.findLastTermRecordingId());
+    this.list = stored.filter(([, position]) => position <= appendPosition);
+    // The recording log shows whether the term of the last mark lasts up to there, so that a restart leaves no gap.
+    const [, last = logPosition] = this.list.findLast(([, position]) => position <= logPosition) ?? [];
+    const hasGap = recordingLog.entries.some(
+      (entry) => isValidTerm(entry) && last <= entry.termBaseLogPosition && entry.termBaseLogPosition < logPosition,
+    );
+    this.#from = hasGap ? logPosition : last;
+  }
+
+  /** Stores the marks of a log that this member has just copied, for `load`. `more` fills the gaps of the first list. */
+  inherit(marks: readonly TermMark[], more: readonly TermMark[]): void {
+    const added = more.filter(([, position]) => marks.every((mark) => mark[1] !== position));
+    this.#write([...marks, ...added]);
   }
 
   /** Called with the first entry of a term, before the services apply it. */
   add(position: number, timestamp: bigint): void {
-    const mark: TermMark = [Math.min(this.#from, position), position, Number(BigInt.asUintN(32, timestamp))];
+    const mark = termMark(this.#from, position, timestamp);
     this.#from = position;
     const kept = this.list.filter((each) => findFork([each], [mark]) === undefined);
     if (!kept.some((each) => each[1] === position)) {
-      this.list = [...kept, mark].sort((a, b) => a[1] - b[1]).slice(-MAX_KEPT_MARKS);
-      this.#write();
+      this.#write([...kept, mark]);
     }
   }
 
@@ -65,15 +77,12 @@ export class TermMarks {
     this.#own = undefined;
   }
 
-  /** The marks are void for a log that was restored or replaced. */
-  get #logName(): string {
-    return `${readIdentity(this.#directory)?.timeline}/${this.#recordingLog.findLastTermRecordingId()}`;
-  }
-
   /** A failover must not wait for a sync, nor fail for lack of space. */
-  #write(): void {
+  #write(marks: TermMark[]): void {
+    this.list = marks.sort((a, b) => a[1] - b[1]).slice(-MAX_KEPT_MARKS);
     try {
-      const text = formatTermMarks({ log: this.#logName, marks: this.list });
+      const identity = readIdentityRecord(this.#directory);
+      const text = formatTermMarks(this.list, identity, this.#recordingLog.findLastTermRecordingId());
       this.#files.writeWhole(this.#directory.path('term-marks'), new TextEncoder().encode(text));
     } catch (error) {
       if (!(error instanceof PlatformError)) {

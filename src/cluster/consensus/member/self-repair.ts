@@ -1,7 +1,7 @@
 import { SECOND_NS } from '../../../agrona/internal.ts';
 import { type AeronArchive, hasDamagedRecording } from '../../../archive/client/mod.ts';
 import type { Aeron } from '../../../client/internal.ts';
-import { type RecordingLog, readRepairNote, writeRepairNote } from '../../files/mod.ts';
+import { type RecordingLog, writeRepairNote } from '../../files/mod.ts';
 import { ClusterError } from '../../protocol/mod.ts';
 import { Fitness } from '../core/health-reports.ts';
 import { quorumThreshold } from '../core/quorum.ts';
@@ -12,7 +12,7 @@ import type { MemberCore } from './member-core.ts';
 const CHECK_INTERVAL_NS: number = SECOND_NS / 2;
 /** How long the others must have served, because one that has just died still seems to. */
 const STABLE_NS: number = 2 * SECOND_NS;
-/** The delay after a start that could not copy, so that a member without space for a copy does not restart all the time. */
+/** The delay after a start that had a leader and could not copy, so that the member does not restart all the time. */
 const RETRY_NS: number = 600 * SECOND_NS;
 
 interface SelfRepairParts extends MemberBase {
@@ -27,7 +27,7 @@ interface SelfRepairParts extends MemberBase {
 /**
  * Repairs a member whose archive has found damage in the log or in the latest snapshot:
  *
- *     it becomes unhealthy ─▶ as the leader, it hands over ─▶ the others are a quorum ─▶ it restarts, and copies the leader's data
+ *     it becomes unhealthy ─▶ as the leader, it hands over ─▶ the others commit without it ─▶ it restarts, and copies the leader's data
  *
  * Its state is still right, so it serves for as long as it is needed. With fewer than three members, that is always the case.
  */
@@ -35,10 +35,17 @@ export class SelfRepair {
   isDamaged: boolean = false;
   readonly #p: SelfRepairParts;
   #nextCheckNs: number = Number.NEGATIVE_INFINITY;
-  #leaveNs: number | undefined;
+  #leaveNs: number = Number.NEGATIVE_INFINITY;
+  #delayNs: number = STABLE_NS;
 
   constructor(parts: SelfRepairParts) {
     this.#p = parts;
+  }
+
+  /** Called when the member starts with its damaged files, because there was no leader or the copy has failed. */
+  onStartedDamaged(hasCopyFailed: boolean): void {
+    this.isDamaged = true;
+    this.#delayNs = hasCopyFailed ? RETRY_NS : STABLE_NS;
   }
 
   /** @throws AgentTerminationError to restart; PlatformError */
@@ -48,10 +55,8 @@ export class SelfRepair {
     }
     const { context, failures, roster } = this.#p;
     this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
-    if (this.#leaveNs === undefined) {
-      this.isDamaged = readRepairNote(context.directory) !== undefined;
-      this.#leaveNs = nowNs + (this.isDamaged ? RETRY_NS : STABLE_NS);
-    }
+    this.#leaveNs = Math.max(this.#leaveNs, nowNs + this.#delayNs);
+    this.#delayNs = Number.NEGATIVE_INFINITY;
     if (roster.voters.length < 3) {
       this.isDamaged = false;
     } else if (!this.isDamaged && this.#hasFoundDamage) {
@@ -78,20 +83,31 @@ export class SelfRepair {
     });
   }
 
-  /** Whether a quorum of the others has a healthy leader. Of two damaged members, the one with the lower id goes first. */
+  /** Whether a quorum of the others commits under a healthy leader. This member need not follow it: it may be unable to. */
   get #isDispensable(): boolean {
     const { admission, core, roster } = this.#p;
-    const { isInElection, leaderMemberId, memberId } = core;
-    const fitnessOf = (id: number): number | undefined => core.health.reports.of(id)?.fitness;
-    const serving = roster.voters.filter(
-      ({ id }) =>
-        fitnessOf(id) !== undefined && !core.health.reports.isOverdue(id) && admission.leaderOf(id) === leaderMemberId,
+    const { reports } = core.health;
+    const committing = roster.voters.filter(({ id }) => this.#commits(id));
+    return committing.some(
+      ({ id: leaderId }) =>
+        admission.leaderOf(leaderId) === leaderId &&
+        reports.of(leaderId)?.fitness === Fitness.HEALTHY &&
+        committing.filter(({ id }) => admission.leaderOf(id) === leaderId).length >=
+          quorumThreshold(roster.voters.length),
     );
-    return (
-      !isInElection &&
-      serving.length >= quorumThreshold(roster.voters.length) &&
-      fitnessOf(leaderMemberId) === Fitness.HEALTHY &&
-      serving.every(({ id }) => id > memberId || fitnessOf(id) === Fitness.HEALTHY)
-    );
+  }
+
+  /**
+   * Whether another member records the log, and stays. An unhealthy one does if its disk and its service keep up. It may be damaged
+   * too, though, and then the member with the lower id goes first.
+   */
+  #commits(id: number): boolean {
+    const { health, memberId } = this.#p.core;
+    const report = health.reports.of(id);
+    if (report === undefined || health.reports.isOverdue(id) || report.fitness === Fitness.UNABLE) {
+      return false;
+    }
+    const keepsUp = Math.max(report.diskDelayNs, report.serviceDelayNs) < health.reports.unitNs;
+    return report.fitness === Fitness.HEALTHY || (keepsUp && id > memberId);
   }
 }

@@ -1,6 +1,13 @@
 import { type AtomicCounter, messageOf, type Procedure, SECOND_NS } from '../../../agrona/internal.ts';
 import type { AeronArchive } from '../../../archive/client/mod.ts';
-import { EntryType, keptUndoPoints, type RecordingLog, timestampMs, undoWindowMs } from '../../files/mod.ts';
+import {
+  EntryType,
+  keptUndoPoints,
+  type RecordingLog,
+  recordingsAside,
+  timestampMs,
+  undoWindowMs,
+} from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
 import { isQuiet, KEPT_SNAPSHOTS, listRecordings, planPurge, purge, purgeUnlessReplayed } from '../../purge/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -108,7 +115,8 @@ export class Purger {
       ({ type, logPosition, recordingId }) =>
         type !== EntryType.TERM && logPosition < plan.neededPosition && !left.has(recordingId),
     );
-    for (const recordingId of context.purgeUnlistedRecordings ? plan.unlisted : []) {
+    const old = recordingsAside(context.directory);
+    for (const recordingId of plan.unlisted.filter((id) => context.purgeUnlistedRecordings && !old.includes(id))) {
       yield* purgeUnlessReplayed(archive, recordingId);
     }
     if (heldRecordingId !== undefined) {

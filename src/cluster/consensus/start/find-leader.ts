@@ -78,6 +78,31 @@ export function* findLeader(parts: {
   }
 }
 
+/** Waits for some time without asking anything, but only while a leader keeps sending heartbeats in its term. */
+export function* watchLeader(
+  { consensus, context, core, links }: Parameters<typeof findLeader>[0],
+  { leaderMemberId, leadershipTermId }: FoundLeader,
+  durationNs: number,
+): Procedure<void> {
+  const endNs = core.nowNs + durationNs;
+  const timeoutNs = Math.max(context.leaderHeartbeatTimeoutNs, context.joinTimeoutNs);
+  let heardNs = core.nowNs;
+  core.onEarlyEvent = (event) => {
+    if (event.type === 'commitPosition' && event.leaderMemberId === leaderMemberId) {
+      heardNs = event.leadershipTermId === leadershipTermId ? core.nowNs : heardNs;
+    }
+  };
+  try {
+    while (core.nowNs < Math.min(endNs, heardNs + timeoutNs)) {
+      links.poll(core.nowNs);
+      consensus.poll();
+      yield;
+    }
+  } finally {
+    core.onEarlyEvent = undefined;
+  }
+}
+
 export function emptyCanvass(memberId: number): CanvassPosition {
   return {
     type: 'canvassPosition',

@@ -9,18 +9,16 @@ import {
   type NodeStateFile,
   REPLACEMENT_ADVICE,
   RecordingLog,
+  recordingsAside,
 } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent, clusterIdsOf, SnapshotType } from '../../protocol/mod.ts';
-import { listRecordings } from '../../purge/mod.ts';
+import { listRecordings, SERVICE_SNAPSHOT_STREAM_ID } from '../../purge/mod.ts';
 import { clusterIdOf, stopLeftRecording } from '../log/log-recording.ts';
 import { type ReadingParts, readRecording } from '../log/log-replay.ts';
 import { messageReader } from '../log/message-reader.ts';
 import type { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 import { IGNORING_SNAPSHOT, isDamage, withoutAdvice } from './find-damage.ts';
 import { readTerms } from './read-terms.ts';
-
-/** Services record their snapshots on this stream, unless the property of the consensus module's stream is set. */
-const SERVICE_SNAPSHOT_STREAM_ID = 106;
 
 export interface RestoreParts extends ReadingParts {
   readonly recordingLog: RecordingLog;
@@ -74,7 +72,8 @@ export function* restoreRecordingLog(parts: RestoreParts): Procedure<void> {
 
 function* findEntries(parts: RestoreParts): Procedure<readonly EntryFields[]> {
   const { clusterDir, logStreamId, snapshotStreamId } = parts.context;
-  const recordings = yield* listRecordings(parts.archive);
+  const old = recordingsAside(parts.context.directory);
+  const recordings = (yield* listRecordings(parts.archive)).filter(({ recordingId }) => !old.includes(recordingId));
   const ofStream = (...ids: number[]) => recordings.filter(({ streamId }) => ids.includes(streamId));
   try {
     const log = yield* findLog(

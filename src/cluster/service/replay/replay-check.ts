@@ -95,7 +95,7 @@ export class ReplayCheck {
       this.#copyOutcome === 'alone' ? undefined : Number(this.#directory.read('deferred-snapshot')) || undefined;
     // `invalidate-latest-snapshot` makes a member start from the snapshot before the latest one.
     const neededFrom = (): number => snapshotPositions(cluster).at(-2) ?? 0;
-    this.#journal = new DigestJournal(files, `${clusterDir}/results`, neededFrom, RECORDS_PER_SEGMENT);
+    this.#journal = new DigestJournal(files, this.#directory.path('results'), neededFrom, RECORDS_PER_SEGMENT);
     this.#bootId = processes.bootId;
     this.#startMs = clock.epochTimeMs();
     this.#note = readNote(this.#directory) ?? { code };

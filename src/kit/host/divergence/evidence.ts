@@ -42,7 +42,11 @@ export class Evidence {
     this.#files = files;
     this.#directory = MemberDirectory.ofCluster(files, own);
     // `invalidate-latest-snapshot` makes a member start from the snapshot before the latest one.
-    this.journal = new DigestJournal(files, `${own}/digests`, () => snapshotPositions(cluster).at(-2) ?? 0);
+    this.journal = new DigestJournal(
+      files,
+      this.#directory.path('digests'),
+      () => snapshotPositions(cluster).at(-2) ?? 0,
+    );
   }
 
   get note(): Note {
