@@ -11,6 +11,7 @@ import { codesNotInTable, unusedCodes } from './error-codes.ts';
 import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
 import { layerViolations } from './layers.ts';
+import { strayLogRemovals } from './log-removals.ts';
 import { unreadOptions } from './unread-options.ts';
 
 const sources = readSources(join(ROOT, 'src'));
@@ -36,6 +37,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   // Biome does not scan imports for a rule that only an override enables, unless the rule is named here.
   ['import cycles', () => runTool('@biomejs/biome', 'biome', ['lint', '--only=suspicious/noImportCycles', 'src'])],
   ['layers', () => report(layerViolations(sources))],
+  ['ways to replace or delete a log', () => report(strayLogRemovals(sources))],
   ['error codes missing from the table', () => report(codesNotInTable(sources))],
   ['unused error codes', () => report(unusedCodes(sources))],
   ['options that nothing reads', () => report(unreadOptions(sources))],
