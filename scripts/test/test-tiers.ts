@@ -37,7 +37,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
       'cluster/service/different-results.slow',
       'cluster/service/disputed-results.slow',
     ],
-    Repairs: ['launch/member-data.slow'],
+    Repairs: ['launch/member-data.slow', 'kit/mistakes/repairs.slow'],
     Queries: ['kit/client/query-order.slow', 'kit/reads.slow'],
     Tables: ['kit/table/followed.slow', 'kit/table/small-heap.slow'],
     Migrations: ['kit/migration/switches.slow', 'kit/migration/late-writes.slow', 'kit/releases/undone-migration.slow'],

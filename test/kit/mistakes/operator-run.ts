@@ -119,7 +119,6 @@ export class OperatorRun {
     if (flip !== undefined) {
       draw.chance(0.5) && stop(victim);
       flip();
-      site.repairs = true;
       this.#damaged = victim;
     }
     if (has('lost disk') || has('foreign volume')) {

@@ -12,4 +12,8 @@ describe('every acknowledged call survives', () => {
   it('edited code, which a member notices', async () => {
     await passes(operatorSuite, 68, 'fault: edited code', 'reported: ANSWERS_CHANGED');
   });
+
+  it('a flipped bit that leaves identity.json valid JSON', async () => {
+    await passes(operatorSuite, 186);
+  });
 });

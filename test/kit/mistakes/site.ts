@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
-import { AeronError, formatError, MILLISECOND_NS, SECOND_NS } from '../../../src/agrona/internal.ts';
-import { doubtAbout, isFileDamage } from '../../../src/cluster/admin/mod.ts';
-import { MemberDirectory, readIdentityRecord, readTermMarks, writeRepairNote } from '../../../src/cluster/files/mod.ts';
+import { MILLISECOND_NS, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { connect } from '../../../src/kit/mod.ts';
 import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
@@ -13,6 +11,7 @@ import {
   SimulatedWorld,
 } from '../../../src/simulation/internal.ts';
 import { Story } from '../../../src/simulation/story.ts';
+import { Supervisor } from './supervisor.ts';
 import { defineTill, type Till } from './till.ts';
 
 // `connect` loads it when it is called. In a simulated world no real time passes for that.
@@ -27,13 +26,9 @@ export class Site {
   readonly cluster: SimulatedCluster;
   /** The argument of `defineTill` in the build on each member's disk. */
   readonly builds: number[];
-  /** What each member has reported since its last start. */
-  readonly reports: string[] = [];
+  readonly supervisor: Supervisor;
   readonly endpoints: string[];
   readonly #driver: SimulatedMediaDriver;
-  /** Whether members with damaged files repair themselves. */
-  repairs = false;
-  readonly #repairing = new Set<SimulatedMember>();
   #failure: unknown;
 
   /** @param newService replaces the till */
@@ -46,6 +41,7 @@ export class Site {
   ) {
     this.world = new SimulatedWorld({ seed, links: { latencyNs: 200_000, loss }, ...options });
     this.story = new Story(() => this.world.now);
+    this.supervisor = new Supervisor(this.world, this.story, () => this.cluster);
     this.builds = new Array(members).fill(0);
     this.endpoints = this.builds.map((_, id) => `10.0.0.${id + 1}:9002`);
     const draw = Draw.seeded(seed, 'copies');
@@ -54,9 +50,8 @@ export class Site {
       fileSyncLevel: 1,
       consensusModule: { maxConcurrentSessions: 4000 },
       variables: { AERON_TIMEOUTS: 'local-network', AERON_CLUSTER_SNAPSHOTS_IN_BACKGROUND: 'true' },
-      onError: (id, _component, error) => this.#report(id, error),
+      onError: (id, _component, error) => this.supervisor.report(id, error),
       newService: (id) => {
-        this.reports[id] = '';
         if (newService !== undefined) {
           return newService(id, this);
         }
@@ -72,6 +67,11 @@ export class Site {
       },
     });
     this.#driver = SimulatedMediaDriver.launch(this.world.host('clients', { addresses: ['10.0.1.1'] }));
+  }
+
+  /** What each member has reported since its last start. */
+  get reports(): readonly string[] {
+    return this.supervisor.reports;
   }
 
   /** Runs the world until the script has finished. @throws the first failure */
@@ -96,14 +96,7 @@ export class Site {
   }
 
   restart(member: SimulatedMember): void {
-    this.story.tell(`member ${member.id} starts`);
-    member.kill();
-    member.removeMarkFiles();
-    try {
-      this.cluster.start(member.id);
-    } catch (error) {
-      this.#report(member.id, error);
-    }
+    this.supervisor.restart(member);
   }
 
   sleep(ms: number): Promise<void> {
@@ -118,53 +111,6 @@ export class Site {
         );
       }
       await this.sleep(20);
-    }
-  }
-
-  /** As `serve` does, with a supervisor that starts it again until there is a leader. */
-  async #repair(member: SimulatedMember): Promise<void> {
-    await this.sleep(0);
-    if (member.isRunning || this.#repairing.has(member)) {
-      return;
-    }
-    this.#repairing.add(member);
-    member.kill();
-    await this.until('the others have a leader', () => this.cluster.leader?.commitPosition !== undefined);
-    await this.sleep(1000);
-    const open = ({ host }: SimulatedMember) => {
-      const { platform } = host.process('repair');
-      return [platform, new MemberDirectory(platform.files, '')] as const;
-    };
-    const { leader } = this.cluster;
-    const [, theirs] = open(leader ?? member);
-    const answer = leader && {
-      lineage: readIdentityRecord(theirs),
-      marks: readTermMarks(theirs)?.marks,
-      position: leader.commitPosition!,
-    };
-    const doubt = doubtAbout(...open(member), answer);
-    this.story.tell(`member ${member.id} repairs itself: ${doubt ?? 'no doubt'}`);
-    if (doubt === undefined) {
-      member.wipe();
-      const [{ files }, directory] = open(member);
-      files.makeDirectories(directory.clusterDir);
-      writeRepairNote(directory, 'emptied');
-    }
-    this.#repairing.delete(member);
-    this.restart(member);
-  }
-
-  #report(id: number, error: unknown): void {
-    this.reports[id] += formatError(error);
-    this.story.tell(`member ${id}: ${String(error).slice(0, 400)}`);
-    for (let cause = error; AeronError.is(cause); cause = cause.cause) {
-      this.story.visit(`reported: ${cause.code}`);
-      if (cause === error && this.repairs && isFileDamage(error)) {
-        this.beside(this.#repair(this.cluster.members[id]!));
-      } else if (cause.code === 'FALLEN_BEHIND') {
-        // `serve` relaunches such a member.
-        this.beside(this.sleep(0).then(() => this.restart(this.cluster.members[id]!)));
-      }
     }
   }
 }

@@ -14,7 +14,7 @@ export const STORAGE_MISTAKES = {
 } as const;
 
 /** Copies the files of a member as a VM snapshot does. Returns a function that puts them in the place of those of a dead member. */
-export function imageOf({ world }: Site, source: SimulatedMember): (member: SimulatedMember) => void {
+export function imageOf({ world }: Pick<Site, 'world'>, source: SimulatedMember): (member: SimulatedMember) => void {
   const image = world.host(`image ${world.hosts.size}`, { addresses: [`10.0.9.${world.hosts.size}`] });
   copyMember(source.host, image);
   return (member) => {
@@ -24,7 +24,7 @@ export function imageOf({ world }: Site, source: SimulatedMember): (member: Simu
 }
 
 /** Chooses a bit in any file of a member. Returns a function that flips it. */
-export function chooseBit({ story }: Site, member: SimulatedMember, draw: Draw): () => void {
+export function chooseBit({ story }: Pick<Site, 'story'>, member: SimulatedMember, draw: Draw): () => void {
   const onDisk = <Result>(use: (files: FileSystem) => Result): Result => {
     const process = member.host.process('cosmic ray');
     const result = use(process.platform.files);
