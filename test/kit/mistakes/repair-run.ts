@@ -48,6 +48,8 @@ export interface RepairScenario {
 /** These matter only in rare combinations, so they are drawn more often. */
 const SUBTLE: readonly Harm[] = ['rollback', 'rollback', 'flipped entry', 'flipped entry without a hash'];
 const REFUSAL = /lacks what is committed here|have committed different logs|another log than a majority|lacks entries/;
+/** A run lasts a few minutes at most, so this many reports of one kind are retries that do not back off. */
+const MAX_REPEATS = 1000;
 const FILES = ['/cluster/node-state.dat', '/cluster/recording.log', '/archive/archive.catalog'];
 
 export function drawRepairScenario(seed: number): RepairScenario {
@@ -61,7 +63,8 @@ export function drawRepairScenario(seed: number): RepairScenario {
 
 /**
  * Lets all remedies run together. Whatever happens, no member deletes the last copy of an acknowledged note. If a majority has kept its
- * data, all members heal once the faults end. Only one that holds notes which the others have lost may wait for the operator.
+ * data, or the damaged one has a leader, all members heal once the faults end. Only one that holds notes which the others have lost may
+ * wait for the operator.
  */
 export class RepairRun {
   readonly site: NoteSite;
@@ -71,6 +74,7 @@ export class RepairRun {
   /** Whether the faults so far can have made the cluster continue with another past. */
   #mayHaveForked = false;
   #crashesLeft = 0;
+  readonly #repeats = new Map<string, number>();
 
   constructor(scenario: RepairScenario, options: SuiteOptions) {
     this.#scenario = scenario;
@@ -79,6 +83,8 @@ export class RepairRun {
     this.#copies = new LastCopies(this.site);
     this.site.supervisor.onRepair = (member, process) => this.#crashSoon(member, process);
     this.site.onReport = (member, text) => {
+      const kind = `member ${member.id} has reported "${text.replace(/\d+/g, 'N')}"`;
+      this.#repeats.set(kind, (this.#repeats.get(kind) ?? 0) + 1);
       /a leader to copy from/.test(text) && this.#crashSoon(member, member.processes[0]!);
       /has copied log and snapshots/.test(text) && this.site.story.visit('repair: copied');
       /keeps its old log/.test(text) && this.site.story.visit('repair: old log kept');
@@ -86,6 +92,13 @@ export class RepairRun {
   }
 
   async play(): Promise<void> {
+    await this.#playIncidents();
+    for (const [kind, count] of this.#repeats) {
+      assert(count < MAX_REPEATS, `${kind} ${count} times`);
+    }
+  }
+
+  async #playIncidents(): Promise<void> {
     const { site } = this;
     await site.begin();
     for (const incident of this.#scenario.incidents) {
@@ -98,7 +111,9 @@ export class RepairRun {
       if (2 * incident.harms.length > this.#scenario.members) {
         await site.pass(20_000, () => this.#isHealed);
         this.#copies.check();
-        return;
+        if (this.#mayHaveForked || site.cluster.leader === undefined) {
+          return;
+        }
       }
       await this.#heal();
     }
