@@ -112,3 +112,21 @@ describe('A member that is killed before each step of its repair', () => {
     });
   }
 });
+
+describe('A member whose start fails before it has filled its mark file', () => {
+  it('heals with the cluster id that it had, and its old entries can be read', async () => {
+    const { directory, start, stop, deposit, aeron, untilHealthy } = await newBank();
+    await deposit('only in the log');
+    await untilHealthy();
+    await stop(2);
+    writeFileSync(join(directory(2), 'cluster', 'recording.log'), 'U'.repeat(300));
+    await start(2);
+    await untilHealthy();
+    const replaced = join(directory(2), 'cluster', 'replaced');
+    const segment = join(replaced, readdirSync(replaced)[0]!, 'archive', '0-0.rec');
+    assert.match(
+      await aeron(0, 'segment-inspector', '-Daeron.log.inspector.data.format=ascii', segment),
+      /only in the log/,
+    );
+  });
+});

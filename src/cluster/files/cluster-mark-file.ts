@@ -1,5 +1,5 @@
 import {
-  type AtomicBuffer,
+  AtomicBuffer,
   ComponentMarkFile,
   enumName,
   type MarkFile,
@@ -8,6 +8,7 @@ import {
   readMarkFileHeader,
   resolveMarkFileDir,
   SemanticVersion,
+  unlessRefused,
 } from '../../agrona/internal.ts';
 import { AeronError, type Platform } from '../../platform/mod.ts';
 import {
@@ -316,6 +317,15 @@ function checkPredecessor(
         'give each cluster its own directories (aeron.cluster.dir), or delete the file to use this one',
     );
   }
+}
+
+/**
+ * Reads the header with which a component last started. Returns undefined if the file is missing or damaged, or if the start failed
+ * before the header was filled, so that its ids are 0.
+ */
+export function readFilledHeader({ files }: Platform, path: string): ClusterMarkFileHeader | undefined {
+  const header = unlessRefused(() => ClusterMarkFile.headerIn(path, AtomicBuffer.copyOf(files.readWhole(path))));
+  return header?.aeronDirectory ? header : undefined;
 }
 
 /** The content of a mark file that is mapped, or of a copy. */

@@ -27,6 +27,7 @@ export {
   type ClusterMarkFileDetails,
   type ClusterMarkFileHeader,
   type ClusterMarkFileOptions,
+  readFilledHeader,
 } from './cluster-mark-file.ts';
 export { NULL_VALUE } from './deprecated.ts';
 export { type LagNote, readLagNote, writeLagNote } from './lag-note.ts';

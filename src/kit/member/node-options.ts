@@ -1,5 +1,4 @@
-import { AtomicBuffer } from '../../agrona/internal.ts';
-import { ClusterMarkFile } from '../../cluster/files/mod.ts';
+import { ClusterMarkFile, readFilledHeader } from '../../cluster/files/mod.ts';
 import {
   containerOptionsOf,
   type HostedService,
@@ -77,16 +76,10 @@ export function clusterIdOf(service: string): number {
 }
 
 /** Reads the cluster id from existing data; undefined if there is none. Earlier releases may have used another id. */
-function clusterIdIn(clusterDir: string, { files }: Platform): number | undefined {
-  const path = `${clusterDir}/${ClusterMarkFile.FILENAME}`;
-  try {
-    return files.exists(path)
-      ? ClusterMarkFile.headerIn(path, AtomicBuffer.copyOf(files.readWhole(path))).clusterId
-      : undefined;
-  } catch {
-    // The member reports the damaged file when it starts.
-    return undefined;
-  }
+function clusterIdIn(clusterDir: string, platform: Platform): number | undefined {
+  return [ClusterMarkFile.FILENAME, ClusterMarkFile.filenameForService(0)]
+    .map((name) => readFilledHeader(platform, `${clusterDir}/${name}`))
+    .find((header) => header !== undefined)?.clusterId;
 }
 
 /**

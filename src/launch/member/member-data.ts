@@ -1,5 +1,5 @@
-import { AeronError, AtomicBuffer, absolutePath, unlessRefused } from '../../agrona/internal.ts';
-import { ClusterMarkFile, MemberDirectory, RecordingLog } from '../../cluster/files/mod.ts';
+import { AeronError, absolutePath, unlessRefused } from '../../agrona/internal.ts';
+import { ClusterMarkFile, MemberDirectory, RecordingLog, readFilledHeader } from '../../cluster/files/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { clusterMembersOf, parseMembers } from '../member-addresses.ts';
 import type { MemberOptions } from './member-options.ts';
@@ -112,9 +112,8 @@ function foldersIn(path: string, { files }: Platform): string[] {
     .filter((each) => readable(() => files.stat(each))?.kind === 'directory');
 }
 
-function memberIdOf({ clusterDir }: MemberDirectory, { files }: Platform): number | undefined {
-  const path = `${clusterDir}/${ClusterMarkFile.FILENAME}`;
-  const id = readable(() => ClusterMarkFile.headerIn(path, AtomicBuffer.copyOf(files.readWhole(path))).memberId);
+function memberIdOf({ clusterDir }: MemberDirectory, platform: Platform): number | undefined {
+  const id = readFilledHeader(platform, `${clusterDir}/${ClusterMarkFile.FILENAME}`)?.memberId;
   return id !== undefined && id >= 0 ? id : undefined;
 }
 
