@@ -28,8 +28,9 @@ export interface InvitationParts {
 /**
  * Waits until a leader wants to add this member, which has no data, and has told it where the log ends. If it is listed
  * already, it has lost its storage, and needs no invitation. Returns undefined if the only other member has data, and lists it.
+ * @param wasMember whether it has been a member. It then asks all others, because those of Java do not say whom they list.
  */
-export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader | undefined> {
+export function* awaitInvitation(parts: InvitationParts, wasMember: boolean): Procedure<FoundLeader | undefined> {
   const { admission, consensus, context, core, links, report, roster } = parts;
   const { memberId } = core;
   let inviterId = NULL_VALUE;
@@ -49,7 +50,7 @@ export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader 
       meetIfListed(event, parts);
     } else if (
       (event.type === 'newLeadershipTerm' || event.type === 'logPurged') &&
-      (event.leaderMemberId === inviterId || admission.isListedBy(event.leaderMemberId))
+      (wasMember || event.leaderMemberId === inviterId || admission.isListedBy(event.leaderMemberId))
     ) {
       leader = newestTermOf(event) < MAX_MISSED_TERMS ? event : leader;
     }
@@ -64,7 +65,7 @@ export function* awaitInvitation(parts: InvitationParts): Procedure<FoundLeader 
       }
       if (core.nowNs >= canvassNs) {
         canvassNs = core.nowNs + context.electionStatusIntervalNs;
-        for (const { id } of listing) {
+        for (const { id } of wasMember ? roster.peers : listing) {
           links.send(id, emptyCanvass(memberId));
         }
       }

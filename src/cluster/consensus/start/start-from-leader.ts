@@ -91,7 +91,8 @@ function* copyWithRetries(parts: StartParts, plan: StartPlan, facts: ReadFacts):
   let fullSinceNs = Number.POSITIVE_INFINITY;
   for (let pauseNs = FIRST_PAUSE_NS; ; pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_NS)) {
     const isJoining = plan.action === 'wait' && facts.isEmpty;
-    const leader = source ?? (isJoining ? yield* awaitInvitation(parts) : undefined) ?? (yield* findLeader(parts));
+    source ??= isJoining ? yield* awaitInvitation(parts, facts.repairNote === 'emptied') : undefined;
+    const leader = source ?? (yield* findLeader(parts));
     source = undefined;
     if (leader === undefined) {
       // One of two members is never invited, because the other cannot lead without it.
