@@ -1,5 +1,13 @@
 import { relative } from 'node:path';
-import { type IdentityRecord, NodeStateFile, readIdentityRecord } from '../cluster/files/mod.ts';
+import {
+  type IdentityRecord,
+  isValidTerm,
+  listAsides,
+  MemberDirectory,
+  NodeStateFile,
+  RecordingLog,
+  readIdentityRecord,
+} from '../cluster/files/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform, requireNode } from '../platform/native/internal.ts';
 import { readState } from './backup/mod.ts';
@@ -39,7 +47,7 @@ export async function recover({ from, to, confirm, memberCount }: RecoverOptions
     );
   }
   refuseData(to);
-  const logs = from.map(readSurvivor);
+  const logs = from.map(logOf).map(readSurvivor);
   checkOneTimeline(
     logs.map(({ name, identity }) => [name, identity]),
     'name only directories of the timeline that you want to continue',
@@ -64,6 +72,18 @@ export async function recover({ from, to, confirm, memberCount }: RecoverOptions
   }
   const diverged = survivors.filter((log) => log.commonPosition < log.position).map(({ directory }) => directory);
   return { survivors, best, restored: await restoreFrom(best.directory, best.name, { to, memberCount }, diverged) };
+}
+
+/** A member that waits for its copy has only the log that was set aside. */
+function logOf(name: string): string {
+  const platform = nativePlatform();
+  const directory = new MemberDirectory(platform.files, name);
+  const old = listAsides(directory).findLast(({ path }) =>
+    new MemberDirectory(platform.files, path).has('recording.log'),
+  );
+  const hasLog = (): boolean =>
+    directory.has('recording.log') && RecordingLog.read(platform, directory.clusterDir).some(isValidTerm);
+  return old === undefined || hasLog() ? name : old.path;
 }
 
 function readSurvivor(name: string): Survivor {

@@ -5,10 +5,13 @@ import { buffer } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { exactTime } from '../../src/cli/moments.ts';
+import { MemberDirectory, moveRecordings } from '../../src/cluster/files/mod.ts';
+import { StoppedLog } from '../../src/launch/member/repair-files.ts';
 import { pack, unpack } from '../../src/operations/backup-file.ts';
 import { lockDirectory } from '../../src/operations/lock-directory.ts';
 import { ClusterAdmin } from '../../src/operations/mod.ts';
 import { chooseBackup } from '../../src/operations/restore.ts';
+import { defaultPlatform } from '../../src/platform/mod.ts';
 import { FIRST_MS, listOf, MadeUpMembers } from './made-up-members.ts';
 import { Shell } from './shell.ts';
 
@@ -435,6 +438,19 @@ describe('aeron recover', () => {
       /^~\/new is now the directory of a member/,
     );
     assert.match((await shell.lines('restore ~/new/set-aside/1 --check')).join(), /up to position 384 /);
+  });
+
+  it('takes the old log of a member that waits for its copy', async (context) => {
+    const { shell, survivor } = setUp(context);
+    await survivor('repaired', '0abc');
+    await survivor('behind', '0a');
+    const directory = new MemberDirectory(defaultPlatform().files, `${shell.home}/repaired`);
+    const old = new StoppedLog(defaultPlatform(), directory).setAside('a test', false);
+    // With other stream ids than the default ones, the member does this when it starts.
+    moveRecordings(directory.files, old, directory.archiveDir, [0]);
+    const [repaired, , verdict] = await shell.lines('recover ~/repaired ~/behind');
+    assert.match(repaired!, /^~\/repaired\/cluster\/replaced\/\S+ has the log up to position 384/);
+    assert.match(verdict!, /^~\/repaired\/cluster\/replaced\/\S+ is the most complete/);
   });
 
   it('prefers what is committed to a later term', async (context) => {
