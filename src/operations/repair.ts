@@ -9,7 +9,7 @@ import {
   type Proof,
   readRepairNote,
 } from '../cluster/files/mod.ts';
-import { dataIn, StoppedLog } from '../launch/internal.ts';
+import { dataIn, loadRepair } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { sideFiles } from './backup-folder.ts';
@@ -61,6 +61,7 @@ export async function repair({ directory: given, confirm, ...options }: RepairOp
   try {
     refuseRunning(directory);
     const leader = await askLeader(options);
+    const { StoppedLog } = await loadRepair();
     const log = new StoppedLog(platform, directory);
     const elsewhere = existsSync(directory.clusterDir)
       ? undefined

@@ -1,4 +1,4 @@
-import { AeronError, type Procedure, unlessRefused } from '../../agrona/internal.ts';
+import { type Procedure, unlessRefused } from '../../agrona/internal.ts';
 import { CATALOG_FILE_NAME, CATALOG_JOURNAL_NAME, Catalog, type RecordingSummary } from '../../archive/server/mod.ts';
 import { type Asking, askLeaderHistory } from '../../cluster/admin/mod.ts';
 import {
@@ -19,26 +19,6 @@ import {
 } from '../../cluster/files/mod.ts';
 import { isOfLog } from '../../cluster/purge/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
-
-const CODES_OF_DAMAGE: readonly string[] = [
-  'CATALOG_VERSION',
-  'DAMAGED_LOG',
-  'INVALID_CATALOG',
-  'INVALID_NODE_STATE',
-  'INVALID_RECORDING_LOG',
-  'LOST_RECORDING_LOG',
-  'NODE_STATE_VERSION',
-  'RECORDING_MISMATCH',
-  'UNKNOWN_RECORDING',
-];
-
-/** Whether a member has failed because it cannot read one of its files. */
-export function isFileDamage(error: unknown): boolean {
-  return (
-    error instanceof Error &&
-    ((AeronError.is(error) && CODES_OF_DAMAGE.includes(error.code)) || isFileDamage(error.cause))
-  );
-}
 
 /** The log of a stopped member, whose files may be damaged. `aeron repair` and the automatic repair set it aside. */
 export class StoppedLog {

@@ -8,7 +8,8 @@ import {
 import { Aeron } from '../../../src/client/mod.ts';
 import { createAdminContext } from '../../../src/cluster/admin/mod.ts';
 import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
-import { isFileDamage, repairFiles } from '../../../src/launch/member/repair-files.ts';
+import { isFileDamage } from '../../../src/launch/member/auto-repair.ts';
+import { repairFiles } from '../../../src/launch/member/repair-files.ts';
 import { derivedPlatform } from '../../../src/platform/mod.ts';
 import type { SimulatedProcess } from '../../../src/platform/simulated/mod.ts';
 import {
