@@ -23,6 +23,8 @@ import type { ProcedureQueue } from '../member/procedure-queue.ts';
 import type { Admission } from '../peers/admission.ts';
 
 const CHECK_INTERVAL_NS: number = SECOND_NS;
+/** The archive's scrub keeps a moved file open for up to a second, during which Windows cannot delete its folder. */
+const FIRST_CHECK_NS: number = 1.5 * SECOND_NS;
 
 interface OldLogsParts {
   readonly view: MemberView;
@@ -43,7 +45,7 @@ interface OldLogsParts {
  */
 export class OldLogs {
   readonly #p: OldLogsParts;
-  #nextCheckNs: number = Number.NEGATIVE_INFINITY;
+  #nextCheckNs: number | undefined;
   readonly #reported: Set<string> = new Set();
 
   constructor(parts: OldLogsParts) {
@@ -58,7 +60,7 @@ export class OldLogs {
   *settle(): Procedure<void> {
     const { aeron, archive, context, recordingLog } = this.#p;
     const { directory } = context;
-    const { files } = directory;
+    const { files } = context.platform;
     const inUse = recordingsOf(recordingLog.entries);
     // A crash has come before the member gave up its log.
     const isVoid = ({ note, path }: Aside): boolean =>
@@ -99,6 +101,7 @@ export class OldLogs {
   /** Called while the member runs. */
   poll(nowNs: number): void {
     const { background, context, view } = this.#p;
+    this.#nextCheckNs ??= nowNs + FIRST_CHECK_NS;
     if (nowNs >= this.#nextCheckNs && !view.isInElection && background.isEmpty) {
       const hasAny = context.directory.has('replaced');
       this.#nextCheckNs = hasAny ? nowNs + CHECK_INTERVAL_NS : Number.POSITIVE_INFINITY;
