@@ -447,7 +447,7 @@ describe('aeron recover', () => {
     const directory = new MemberDirectory(defaultPlatform().files, `${shell.home}/repaired`);
     const old = new StoppedLog(defaultPlatform(), directory).setAside('a test', false);
     // With other stream ids than the default ones, the member does this when it starts.
-    moveRecordings(directory.files, old, directory.archiveDir, [0]);
+    moveRecordings(defaultPlatform().files, old, directory.archiveDir, [0]);
     const [repaired, , verdict] = await shell.lines('recover ~/repaired ~/behind');
     assert.match(repaired!, /^~\/repaired\/cluster\/replaced\/\S+ has the log up to position 384/);
     assert.match(verdict!, /^~\/repaired\/cluster\/replaced\/\S+ is the most complete/);

@@ -101,10 +101,10 @@ export class MemberDirectory {
   readonly root: string;
   readonly clusterDir: string;
   readonly archiveDir: string;
-  readonly files: FileSystem;
+  readonly #files: FileSystem;
 
   constructor(files: FileSystem, root: string, clusterDir = `${root}/cluster`, archiveDir = `${root}/archive`) {
-    this.files = files;
+    this.#files = files;
     this.root = root;
     this.clusterDir = clusterDir;
     this.archiveDir = archiveDir;
@@ -119,22 +119,27 @@ export class MemberDirectory {
     );
   }
 
+  /** This is no property, because the type of a directory is part of the public `ConsensusModuleContext`. */
+  static filesOf(directory: MemberDirectory): FileSystem {
+    return directory.#files;
+  }
+
   path(name: MemberFile): string {
     return `${this[FILES[name][0]]}/${name}`;
   }
 
   has(name: MemberFile): boolean {
-    return this.files.exists(this.path(name));
+    return this.#files.exists(this.path(name));
   }
 
   /** Returns the trimmed text; undefined if the file is missing or empty. */
   read(name: MemberFile): string | undefined {
-    return (this.has(name) && new TextDecoder().decode(this.files.readWhole(this.path(name))).trim()) || undefined;
+    return (this.has(name) && new TextDecoder().decode(this.#files.readWhole(this.path(name))).trim()) || undefined;
   }
 
   /** Replaces a file atomically and durably. `undefined` removes it. */
   replace(name: MemberFile, text: string | undefined): void {
-    const { files } = this;
+    const files = this.#files;
     const path = this.path(name);
     if (text !== undefined) {
       writeAtomically(files, path, new TextEncoder().encode(text));

@@ -47,7 +47,7 @@ export interface Aside {
 
 /** Oldest first. @throws PlatformError */
 export function listAsides(directory: MemberDirectory): Aside[] {
-  const { files } = directory;
+  const files = MemberDirectory.filesOf(directory);
   const names = directory.has('replaced') ? files.list(directory.path('replaced')) : [];
   return names
     .map((name) => `${directory.path('replaced')}/${name}`)
@@ -73,7 +73,7 @@ export function recordingsOf(entries: readonly Pick<Entry, 'type' | 'recordingId
  * @throws PlatformError
  */
 export function setAside(directory: MemberDirectory, note: AsideNote, swap?: () => void): Aside {
-  const { files } = directory;
+  const files = MemberDirectory.filesOf(directory);
   const parent = directory.path('replaced');
   const partial = new MemberDirectory(files, `${parent}/${PARTIAL}`);
   const path = `${parent}/${new Date(note.timeMs).toISOString().replaceAll(':', '-')}`;
@@ -147,7 +147,7 @@ export function writeNote(files: FileSystem, path: string, note: AsideNote): voi
  * @throws PlatformError
  */
 export function* deleteAsides(directory: MemberDirectory, asides: readonly Aside[]): Procedure<void> {
-  const { files } = directory;
+  const files = MemberDirectory.filesOf(directory);
   const parent = directory.path('replaced');
   const partial = `${parent}/${PARTIAL}`;
   files.removeTree(partial);
