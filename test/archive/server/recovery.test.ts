@@ -594,7 +594,9 @@ describe('the recovery of recordings after an archive was killed', () => {
 
   it('does not add data of an earlier recording to a new one', () => {
     const it = abandoned(Array.from({ length: 200 }, () => 1000));
-    it.platform.files.remove(`${DIR}/archive.catalog`);
+    const empty = place().platform;
+    openIn(empty).catalog.close();
+    it.platform.files.writeWhole(`${DIR}/archive.catalog`, empty.files.readWhole(`${DIR}/archive.catalog`));
     it.platform.files.remove(`${DIR}/archive.catalog.journal`);
     const { catalog } = openIn(it.platform);
     const recordingId = catalog.addNewRecording(newRecording());
@@ -603,6 +605,13 @@ describe('the recovery of recordings after an archive was killed', () => {
     record(stream, writerOf(it.platform, DIR, recordingId), [50]);
     assert.equal(openIn(it.platform).catalog.stopPosition(recordingId), stream.position);
     assert.deepEqual(SegmentFiles.listSegments(it.platform.files, DIR, recordingId), [0]);
+  });
+
+  it('overwrites no recording after the catalog was lost', () => {
+    const it = abandoned([1000]);
+    it.platform.files.remove(`${DIR}/archive.catalog`);
+    it.platform.files.remove(`${DIR}/archive.catalog.journal`);
+    assert.equal(openIn(it.platform).catalog.addNewRecording(newRecording()), it.recordingId + 1);
   });
 
   it('reads a segment whose note is damaged as if it had no note', () => {
