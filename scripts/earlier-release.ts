@@ -5,7 +5,7 @@ import { extraCertificates } from './extra-certificates.ts';
 import { ROOT } from './run.ts';
 
 /** The commits that tests run. The runner builds them first, so that no two tests build the same one. */
-export const EARLIER_RELEASES = ['b98a5020', 'cd6ada45', '65bcaec4', 'ab2abc82', '96850643'] as const;
+export const EARLIER_RELEASES = ['b98a5020', 'cd6ada45', '65bcaec4', 'ab2abc82', '96850643', '48f40d10'] as const;
 
 /**
  * The built package of a released state, made of this clone's history when it is asked for the first time.

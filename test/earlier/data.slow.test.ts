@@ -30,7 +30,9 @@ import * as kit from 'aeron-ts/kit';
 import { serve } from 'aeron-ts/kit';
 import { CounterService } from '../../samples/counter/counter-service.ts';
 import { ROOT } from '../../scripts/run.ts';
+import { MemberDirectory, readTermMarks } from '../../src/cluster/files/mod.ts';
 import type { AnyService } from '../../src/kit/definition/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { FakeS3 } from '../operations/store/fake-s3.ts';
 import { freePort, ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
@@ -41,6 +43,7 @@ const { bookOf, LASTING_KEYS } = (await import(join(EARLIER, 'store', 'book.mjs'
   bookOf(it: typeof kit, more?: object): AnyService;
   LASTING_KEYS: object;
 };
+const { seatsOf } = (await import(join(EARLIER, 'store', 'seats.mjs'))) as { seatsOf(it: typeof kit): AnyService };
 const scratch = mkdtempSync(join(tmpdir(), 'aeron-earlier-'));
 after(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -347,6 +350,29 @@ for (const commit of commitsWith('results')) {
         const { member } = await start((source) => source.replace('balance += amount', 'balance -= amount'));
         await member.closed;
       }, /ANSWERS_CHANGED.*onSessionMessage at log position \d+ .* gives other replies/s);
+    });
+  });
+}
+
+for (const commit of commitsWith('seats')) {
+  describe(`A member of release ${commit} whose service has met limits`, () => {
+    const marksIn = (dir: string) =>
+      readTermMarks(new MemberDirectory(nativePlatform().files, join(dir, 'seats-0')), undefined, undefined);
+
+    it('takes over its directory, replays its timers and look-ups as they ran, and continues its term marks', async () => {
+      const { dir, answers } = stored(commit, 'seats');
+      const members = [`localhost:${ownPorts()}`];
+      const marks = marksIn(dir);
+      const [owner, memberId] = ['owner.json', 'cluster/member-id'].map((name) => join(dir, 'seats-0', name));
+      const killedOwner = readFileSync(owner!, 'utf8');
+      const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+      await using _member = await serve(seatsOf(kit), { member: 0, members, dir, node });
+      assert.notEqual(readFileSync(owner!, 'utf8'), killedOwner);
+      assert.equal(readFileSync(memberId!, 'utf8'), '0');
+      await using client = await kit.connect<kit.Service<unknown, object, { all(): unknown }>>({ members });
+      assert.deepEqual(await client.all(), answers);
+      await until('the mark of the new term', () => marksIn(dir).length > marks.length);
+      assert.deepEqual(marksIn(dir).slice(0, 2), marks);
     });
   });
 }

@@ -5,7 +5,15 @@ import { ROOT } from '../../scripts/run.ts';
 export const EARLIER = join(ROOT, 'test/earlier');
 
 /** The commits of the released states, oldest first. */
-export const STATES: readonly string[] = ['785cb739', 'b98a5020', 'cd6ada45', '65bcaec4', 'ab2abc82', '96850643'];
+export const STATES: readonly string[] = [
+  '785cb739',
+  'b98a5020',
+  'cd6ada45',
+  '65bcaec4',
+  'ab2abc82',
+  '96850643',
+  '48f40d10',
+];
 
 /** The folders whose files are stored once. Each line of a state's `shared.tsv` has a path that it lacks, and the stored file. */
 const TREES = ['programs', 'deploy'] as const;

@@ -71,4 +71,7 @@ if (existsSync(join(checkout, 'src/kit/table'))) {
 if (existsSync(join(checkout, 'src/cluster/service/replay/replay-check.ts'))) {
   store('results', 'store-results.mjs', (data, answers) => [checkout, data, port, answers]);
 }
+if (existsSync(join(checkout, 'src/cluster/files/term-mark.ts'))) {
+  store('seats', 'store-seats.mjs', (data, answers) => [checkout, data, port, answers]);
+}
 process.exit();

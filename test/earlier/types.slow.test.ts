@@ -29,6 +29,7 @@ const ACCEPTED = {
     'was/driver/streams/image/gap-tracker.d.ts:9':
       'This internal class names a private member, which the check removes.',
   },
+  '48f40d10': { ERROR_CODES },
 };
 
 /** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */
@@ -37,7 +38,7 @@ const NOT_COMPARABLE = { definePart: 'kit/definition/parts.d.ts', usePages: 'kit
 /** The compiler cannot resolve this conditional type for type parameters. It only lets callers of a handler omit `ctx.log`. */
 const withoutOptionalLog = (text: string) => text.replace(/WithOptionalLog<(Commands|Queries|Timers)>/g, '$1');
 
-for (const commit of ['ab2abc82', '96850643'] as const) {
+for (const commit of ['ab2abc82', '96850643', '48f40d10'] as const) {
   const dist = earlierRelease(commit);
   const skip =
     dist === undefined && `NOT TESTED: this clone does not have the commit ${commit}; fetch the whole history`;

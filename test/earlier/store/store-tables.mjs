@@ -1,6 +1,6 @@
 // node store-tables.mjs <checkout> <directory> <port> <answers.json> <URL of fake-s3.js>
 // Leaves a killed member of a secured cluster with tables, a backup, and a target with the objects of its store. Both its snapshot and the log after it have imports
-// and calls whose results depend on the rules of format 7, and on release rules 3.
+// and calls whose results depend on the rules of format 8, on strictness 8, and on release rules 3.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -86,6 +86,8 @@ async function write(id) {
   await assert.rejects(load('rows.jsonl', `{"id":${id},"stock":{"quantity":7}}\n`), /quantity/);
   await load('rows.csv', `id,note\n${id + 1},""\n${id + 2},\n${id + 3},old\n`, '--dialect', 'database');
   await load('rows.jsonl', `{"id":${id + 3},"note":"new","stock":{"qty":7}}\n`, '--replace', '--yes');
+  await assert.rejects(load('rows.csv', `id,note\n${id + 4},NULL\n`), /--null NULL/);
+  await load('rows.csv', `id,note\n${id + 5},NULL\n${id + 6},"NULL"\n`, '--null', 'NULL');
   await assert.rejects(client.look(id));
   await assert.rejects(client.price(id));
   await assert.rejects(client.read(100 * id));

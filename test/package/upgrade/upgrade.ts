@@ -16,7 +16,7 @@ import { repeatDuring, runStep } from './steps.ts';
 import { type Client, TEMPLATES, type Template } from './templates.ts';
 
 export interface Upgrade {
-  readonly commit: '65bcaec4' | 'ab2abc82' | '96850643';
+  readonly commit: '65bcaec4' | 'ab2abc82' | '96850643' | '48f40d10';
   readonly template: keyof typeof TEMPLATES;
   /** The code that answers when the upgrade begins. A template without releases runs its module. */
   readonly active: 'a deploy' | 'the image' | 'the module';

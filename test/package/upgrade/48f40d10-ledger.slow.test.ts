@@ -1,0 +1,3 @@
+import { itUpgrades } from './upgrade.ts';
+
+itUpgrades({ commit: '48f40d10', template: 'ledger', active: 'a deploy' });
