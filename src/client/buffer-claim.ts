@@ -21,6 +21,8 @@ export class BufferClaim {
   offset = 0;
   /** The length of the payload, in bytes. */
   length = 0;
+  /** @internal Sends a claim that is not in a term. Set it after `wrap`. */
+  onCommit: (() => void) | undefined = undefined;
   private frameOffset = 0;
   private isOpen = false;
 
@@ -31,6 +33,7 @@ export class BufferClaim {
     this.offset = termOffset + HEADER_LENGTH;
     this.length = frameLength - HEADER_LENGTH;
     this.isOpen = true;
+    this.onCommit = undefined;
   }
 
   get flags(): number {
@@ -83,6 +86,7 @@ export class BufferClaim {
     this.checkOpen();
     this.isOpen = false;
     FrameDescriptor.frameLengthRelease(this.buffer, this.frameOffset, this.length + HEADER_LENGTH);
+    this.onCommit?.();
   }
 
   /** Turns the claim into padding, which no subscriber sees. @throws AeronError CLAIM_NOT_OPEN */

@@ -535,6 +535,8 @@ export class ClusterClient {
         'SESSION_CLOSED',
         `the cluster has closed the session: ${event.detail}`,
       );
+    } else if (event.code === EventCode.ERROR && this.#handlers.sessionEvent.size === 0) {
+      this.#platform.environment.warn(`the cluster reports an error for this session: ${event.detail}`);
     }
     this.#emit('sessionEvent', event);
   }

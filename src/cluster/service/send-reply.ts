@@ -1,15 +1,17 @@
 import { AeronError } from '../../agrona/internal.ts';
 import { lengthOf, type MessageBytes } from '../../client/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
+import { ClusterEvent } from '../protocol/mod.ts';
 import type { ClientSession } from './api/client-session.ts';
 import type { Cluster } from './api/cluster.ts';
 import { ServiceCluster } from './state/service-cluster.ts';
-import { droppedReply } from './state/session-replies.ts';
+import { describeDropped } from './state/session-replies.ts';
 
 /**
  * Sends a message to a client without blocking. Under back pressure a copy waits for room, in order: up to 32 MiB for
- * one client and 64 MiB for all, and until the client has read nothing for 10 s. A reply beyond these limits, or one
- * that is too long, is dropped with a warning. A reply to a client that is gone is dropped silently.
+ * one client and 64 MiB for all, and until the client has read nothing for 10 s. A reply beyond these limits is dropped
+ * with a warning. So is one that is too long, of which the client learns by a session event. A reply to a client that is
+ * gone is dropped silently.
  *
  * Only the leader sends, so the outcome is neither returned nor thrown: state that depended on it would differ between
  * members.
@@ -28,7 +30,9 @@ export function sendReply(cluster: Cluster, session: ClientSession | undefined, 
       throw error;
     }
     const { errorHandler } = cluster instanceof ServiceCluster ? cluster : cluster.aeron.context;
-    unguarded(() => errorHandler(droppedReply(error)));
+    unguarded(() => errorHandler(new ClusterEvent(describeDropped(error))));
+    // The container may be of an earlier version.
+    (cluster as Partial<ServiceCluster>).sessions?.get(session.id)?.tellDropped?.(error);
   }
 }
 

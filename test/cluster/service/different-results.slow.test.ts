@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { BufferClaim } from '../../../src/client/mod.ts';
-import type { ClientSession, Cluster } from '../../../src/cluster/mod.ts';
+import { type ClientSession, type Cluster, SESSION_HEADER_LENGTH, sendReply } from '../../../src/cluster/mod.ts';
 import { verifiedService } from '../../../src/cluster/service/mod.ts';
 import { ThreeMembers } from '../consensus/three-members.ts';
 
 const SECOND_NS = 1_000_000_000;
 
 /** Three members of a verified service, which calls `handle` and then counts the message. */
-async function launch(handle: (text: string, session: ClientSession, memberId: number) => void) {
+async function launch(handle: (text: string, session: ClientSession, memberId: number, cluster: Cluster) => void) {
   const positions = new Map<string, number>();
   const counts = [0, 0, 0];
   const three = new ThreeMembers({
@@ -23,7 +23,7 @@ async function launch(handle: (text: string, session: ClientSession, memberId: n
           onSessionMessage(session, _time, buffer, offset, length) {
             const text = buffer.getStringWithoutLength(offset, length);
             positions.set(text, cluster.logPosition);
-            handle(text, session!, id);
+            handle(text, session!, id, cluster);
             counts[id]!++;
           },
         },
@@ -82,20 +82,42 @@ describe('members of a plain service', () => {
     assert.deepEqual([refusals, warnings()], [1, []]);
   });
 
-  it('all finish a callback whose reply is too long for its client, or outside its buffer', async () => {
+  it('deliver claims above the MTU in order, also under back pressure, unless they are aborted', async () => {
+    const claim = new BufferClaim();
+    const replies = NUMBERS.slice(0, 60).map((text, i) => text.padEnd([10, 1344, 1345, 8000][i % 4]!, '.'));
+    const { three, play, warnings } = await launch((_text, session, _id, cluster) => {
+      for (const reply of ['aborted'.padEnd(2000), ...replies]) {
+        while (session.tryClaim(reply.length, claim) < 0) {
+          cluster.idleStrategy.idle(0);
+        }
+        claim.putBytes(SESSION_HEADER_LENGTH, AtomicBuffer.ofString(reply), 0, reply.length);
+        reply.startsWith('aborted') ? claim.abort() : claim.commit();
+      }
+    });
+    await play('list');
+    assert.deepEqual([three.messages, warnings()], [replies, []]);
+  });
+
+  it('all finish a callback whose reply is too long for its client, or outside its buffer, and tell the client', async () => {
     const long = AtomicBuffer.allocate(20_000);
     const claim = new BufferClaim();
-    const ways: Record<string, (session: ClientSession) => void> = {
+    const ways: Record<string, (session: ClientSession, cluster: Cluster) => void> = {
+      helper: (session, cluster) => sendReply(cluster, session, long),
       offer: (session) => session.offer(long),
       vector: (session) => session.offerVector([{ buffer: long }]),
       claim: (session) => session.tryClaim(long.capacity, claim) > 0 && claim.commit(),
       range: (session) => session.offer(AtomicBuffer.allocate(8), 4, 100),
     };
-    const { three, counts, play, warnings } = await launch((text, session) => ways[text]!(session));
+    const { three, counts, play, warnings } = await launch((text, session, _, cluster) =>
+      ways[text]!(session, cluster),
+    );
+    const events: string[] = [];
+    three.client.on('sessionEvent', ({ detail }) => events.push(/is (too long|invalid).* dropped/.exec(detail)![1]!));
     for (const way of Object.keys(ways)) {
       await play(way);
     }
-    assert.deepEqual([counts, warnings()], [[4, 4, 4], []]);
-    assert.equal(three.componentErrors.filter((text) => /a reply is .*, and was dropped/.test(text)).length, 4);
+    assert.deepEqual([counts, warnings()], [[5, 5, 5], []]);
+    assert.deepEqual(events, ['too long', 'too long', 'too long', 'too long', 'invalid']);
+    assert.equal(three.componentErrors.filter((text) => /a reply is .*, and was dropped/.test(text)).length, 5);
   });
 });

@@ -14,8 +14,8 @@ export const MOCKED_OFFER = 1;
  * does not lead, or one of the negative constants of `Publication`. `NOT_CONNECTED` means that the client is gone. Do
  * not retry then: the cluster closes its session after a timeout.
  *
- * A message that is too long for the channel of its client is dropped with a warning, and returns `MOCKED_OFFER`: an error would
- * reach only the leader.
+ * A message that is too long for the channel of its client is dropped with a warning, and the client gets a session event
+ * with the code `ERROR` in its place. The call returns `MOCKED_OFFER`: an error would reach only the leader.
  *
  * These methods must not be called in `onStart`, `onRoleChange`, `onTerminate` and `doBackgroundWork`, as members run
  * these callbacks at different positions of the log. They throw an AeronError CLUSTER_CALL_NOT_ALLOWED there.
@@ -45,7 +45,8 @@ export interface ClientSession {
 
   /**
    * Claims space for a message of `length` bytes, to be written in place. The claim begins with a header of
-   * `SESSION_HEADER_LENGTH` bytes, which is filled in already: write the message after it, and commit.
+   * `SESSION_HEADER_LENGTH` bytes, which is filled in already: write the message after it, and commit. A claim above the MTU
+   * is copied and sent by `commit`.
    */
   tryClaim(length: number, bufferClaim: BufferClaim): number;
 }

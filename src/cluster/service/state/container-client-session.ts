@@ -11,23 +11,26 @@ import {
   staged,
 } from '../../../client/internal.ts';
 import { DataHeaderFlyweight, HeaderFlyweight } from '../../../protocol/internal.ts';
+import { EventCode, MessageHeaderEncoder, SessionEventEncoder } from '../../codecs/mod.ts';
 import {
   ClusterRole,
   claimLengthOf,
   isResponseEgress,
+  PROTOCOL_SEMANTIC_VERSION,
   SESSION_HEADER_LENGTH,
   type SessionHeader,
 } from '../../protocol/mod.ts';
 import { type ClientSession, MOCKED_OFFER } from '../api/client-session.ts';
 import type { Cluster } from '../api/cluster.ts';
 import type { EntryResults } from './entry-results.ts';
-import type { SessionReplies } from './session-replies.ts';
+import { describeDropped, type SessionReplies } from './session-replies.ts';
 
 const TWO_32 = 2 ** 32;
 const FRAME_HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
 /** The maximum length of a datagram, and so of a claim on any channel. */
 const MAX_CLAIM_FRAME_LENGTH = 65_504;
 const MAX_MOCKED_LENGTH = MAX_CLAIM_FRAME_LENGTH - FRAME_HEADER_LENGTH - SESSION_HEADER_LENGTH;
+const MAX_DETAIL_LENGTH: number = 512;
 
 /** The buffer for the claims of members that do not lead. */
 const mockedBuffer = AtomicBuffer.allocate(MAX_CLAIM_FRAME_LENGTH);
@@ -41,7 +44,7 @@ export interface SessionParameters {
 }
 
 /** The parts of the cluster that a session uses. */
-export interface SessionCluster extends Pick<Cluster, 'role' | 'getClientSession' | 'closeClientSession'> {
+export interface SessionCluster extends Pick<Cluster, 'role' | 'memberId' | 'getClientSession' | 'closeClientSession'> {
   readonly sessionHeader: SessionHeader;
   readonly sessions: { readonly replies: SessionReplies };
   readonly results?: EntryResults | undefined;
@@ -94,7 +97,7 @@ export class ContainerClientSession implements ClientSession {
         this.publication && replies.offer(this.publication, this.stampHeader(), buffer, offset, length),
       );
     } catch (error) {
-      replies.onFailure(error);
+      this.onFailure(error);
       return MOCKED_OFFER;
     }
   }
@@ -109,7 +112,7 @@ export class ContainerClientSession implements ClientSession {
     try {
       return this.noted(this.makeWay() ?? this.publication?.offerVector(this.cluster.sessionHeader.before(vectors)));
     } catch (error) {
-      this.cluster.sessions.replies.onFailure(error);
+      this.onFailure(error);
       return MOCKED_OFFER;
     }
   }
@@ -142,14 +145,72 @@ export class ContainerClientSession implements ClientSession {
       return mockClaim(length, bufferClaim);
     }
     try {
-      const position = this.makeWay() ?? this.publication?.tryClaim(claimLengthOf(length), bufferClaim);
+      const { publication } = this;
+      if (publication !== undefined && claimLengthOf(length) > publication.maxPayloadLength) {
+        return this.makeWay() ?? this.claimFragmented(publication, length, bufferClaim);
+      }
+      const position = this.makeWay() ?? publication?.tryClaim(claimLengthOf(length), bufferClaim);
       if (position !== undefined && position > 0) {
         bufferClaim.putBytes(0, this.stampHeader(), 0, SESSION_HEADER_LENGTH);
       }
       return position;
     } catch (error) {
-      this.cluster.sessions.replies.onFailure(error);
+      this.onFailure(error);
       return mockClaim(length, bufferClaim);
+    }
+  }
+
+  /** Only the leader knows the MTU, so a longer claim must not throw. It gets a buffer that `commit` sends. */
+  private claimFragmented(to: Publication, length: number, bufferClaim: BufferClaim): number {
+    if (!to.isConnected || to.availableWindow <= 0) {
+      return to.isConnected ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
+    }
+    const offset = FRAME_HEADER_LENGTH + SESSION_HEADER_LENGTH;
+    const buffer = AtomicBuffer.allocate(offset + length);
+    mockClaim(length, bufferClaim, buffer);
+    bufferClaim.onCommit = () => {
+      try {
+        this.cluster.sessions.replies.sendOrQueue(to, this.stampHeader(), buffer, offset, length);
+      } catch (error) {
+        this.onFailure(error);
+      }
+    };
+    return MOCKED_OFFER;
+  }
+
+  private onFailure(error: unknown): void {
+    this.cluster.sessions.replies.onFailure(error);
+    this.tellDropped(error);
+  }
+
+  /** Sends a session event in the place of a reply that the publication has refused with an error. */
+  tellDropped(error: unknown): void {
+    const { memberId, sessionHeader, sessions } = this.cluster;
+    if (this.publication === undefined) {
+      return;
+    }
+    const detail = describeDropped(error).slice(0, MAX_DETAIL_LENGTH);
+    const event = AtomicBuffer.allocate(2 * MAX_DETAIL_LENGTH);
+    const { limit } = new SessionEventEncoder()
+      .wrapAndApplyHeader(event, 0, new MessageHeaderEncoder())
+      .clusterSessionId(this.id)
+      .correlationId(-1n)
+      .leadershipTermId(sessionHeader.leadershipTermId)
+      .leaderMemberId(memberId)
+      .code(EventCode.ERROR)
+      .version(PROTOCOL_SEMANTIC_VERSION)
+      .leaderHeartbeatTimeoutNs(SessionEventEncoder.LEADER_HEARTBEAT_TIMEOUT_NS_NULL)
+      .detail(detail);
+    try {
+      sessions.replies.sendOrQueue(
+        this.publication,
+        event,
+        event,
+        SESSION_HEADER_LENGTH,
+        limit - SESSION_HEADER_LENGTH,
+      );
+    } catch {
+      // The publication takes nothing, and the warning of this member has the reason.
     }
   }
 
@@ -226,10 +287,10 @@ function checkClaimLength(length: number): void {
   }
 }
 
-function mockClaim(length: number, bufferClaim: BufferClaim): number {
-  bufferClaim.wrap(mockedBuffer, 0, FRAME_HEADER_LENGTH + SESSION_HEADER_LENGTH + length);
+function mockClaim(length: number, bufferClaim: BufferClaim, buffer: AtomicBuffer = mockedBuffer): number {
+  bufferClaim.wrap(buffer, 0, FRAME_HEADER_LENGTH + SESSION_HEADER_LENGTH + length);
   // As in a real claim, bytes that the service does not write are 0.
-  mockedBuffer.u8.fill(0, bufferClaim.offset, bufferClaim.offset + bufferClaim.length);
+  buffer.u8.fill(0, bufferClaim.offset, bufferClaim.offset + bufferClaim.length);
   bufferClaim.headerType = HeaderFlyweight.HDR_TYPE_DATA;
   return MOCKED_OFFER;
 }

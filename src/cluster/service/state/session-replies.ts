@@ -21,12 +21,12 @@ const MAX_STALL_NS = 10 * SECOND_NS;
 /** How long replies can delay the close of their session. */
 const MAX_CLOSE_DELAY_NS = 500 * MILLISECOND_NS;
 
-/** The warning for a reply that a publication has refused with an error. */
-export function droppedReply(cause: unknown): Error {
+/** Describes a reply that a publication has refused with an error. */
+export function describeDropped(cause: unknown): string {
   const what = AeronError.hasCode(cause, 'MESSAGE_TOO_LONG')
     ? 'is too long for the egressChannel of its client'
     : 'is invalid';
-  return new ClusterEvent(`a reply ${what}, and was dropped: ${messageOf(cause)}`);
+  return `a reply ${what}, and was dropped: ${messageOf(cause)}`;
 }
 
 interface DelayedClose {
@@ -62,6 +62,16 @@ export class SessionReplies {
     this.#limit = limit;
     try {
       return session.offer(message, 0, length);
+    } finally {
+      this.#limit = 0;
+    }
+  }
+
+  /** Like `offer`, for a message that cannot be refused any more. */
+  sendOrQueue(to: Publication, header: AtomicBuffer, buffer: AtomicBuffer, offset: number, length: number): void {
+    this.#limit = MAX_SESSION_LENGTH;
+    try {
+      this.offer(to, header, buffer, offset, length);
     } finally {
       this.#limit = 0;
     }
@@ -135,7 +145,7 @@ export class SessionReplies {
       report(new ClusterEvent('a client does not read its replies fast enough; they are dropped until it catches up'));
     }
     if (this.#failure !== undefined) {
-      report(droppedReply(this.#failure));
+      report(new ClusterEvent(describeDropped(this.#failure)));
       this.#failure = undefined;
     }
     return count;
