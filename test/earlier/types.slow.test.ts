@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -12,6 +12,8 @@ import { changedTypes, type Declarations } from './changed-types.ts';
 const ERROR_CODES = 'Its type has the wording of each advice. names.test.ts has the codes.';
 
 const APPENDED = 'Fields were appended, as SBE allows, so its BLOCK_LENGTH has grown. Earlier messages still decode.';
+
+const NAMES_PRIVATE_MEMBER = 'This internal class names a private member, which the check removes.';
 
 /** Types that have changed since each commit, and why no program that follows the documentation minds. */
 const ACCEPTED = {
@@ -26,10 +28,9 @@ const ACCEPTED = {
     ERROR_CODES,
     MemberHealthDecoder: APPENDED,
     MemberHealthEncoder: APPENDED,
-    'was/driver/streams/image/gap-tracker.d.ts:9':
-      'This internal class names a private member, which the check removes.',
+    'was/driver/streams/image/gap-tracker.d.ts:9': NAMES_PRIVATE_MEMBER,
   },
-  '48f40d10': { ERROR_CODES },
+  '48f40d10': { ERROR_CODES, 'was/driver/streams/image/gap-tracker.d.ts:10': NAMES_PRIVATE_MEMBER },
 };
 
 /** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */
@@ -53,6 +54,8 @@ function testDeclarations(dist: string, accepted: object): void {
     const cwd = join(dist, '..', '..');
     const options = ['--emitDeclarationOnly', '--noCheck', '--outDir', work, '--tsBuildInfoFile', join(work, 'info')];
     execFileSync(join(cwd, 'node_modules/.bin/tsc'), options, { cwd });
+    const definition = join(work, 'src/kit/definition/define-service.d.ts');
+    writeFileSync(definition, withoutOptionalLog(readFileSync(definition, 'utf8')));
     const { exports } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8'));
     const entries = Object.values<{ types?: string }>(exports).flatMap(({ types }) => types ?? []);
     earlier = { folder: join(work, 'src'), entries: entries.map((path) => path.replace('./build/src/', '')) };
