@@ -12,11 +12,11 @@ export const EARLIER_RELEASES = ['b98a5020', 'cd6ada45', '65bcaec4', 'ab2abc82',
  * @returns the directory with `kit.js`; undefined in a clone without that commit, such as a shallow one
  */
 export function earlierRelease(commit: (typeof EARLIER_RELEASES)[number]): string | undefined {
-  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
-    return undefined;
-  }
   const clone = join(ROOT, '.cache', 'earlier', commit);
   if (!existsSync(clone)) {
+    if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
+      return undefined;
+    }
     build(commit, clone);
   }
   return join(clone, 'build', 'dist');

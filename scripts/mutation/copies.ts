@@ -41,6 +41,8 @@ export class Copies {
       const copy = join(this.folder, 'copies', String(i));
       cpSync(ROOT, copy, { recursive: true, filter: (path) => !LEFT_OUT.has(basename(path)) });
       symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
+      mkdirSync(join(copy, '.cache'));
+      symlinkSync(join(ROOT, '.cache', 'earlier'), join(copy, '.cache', 'earlier'));
       avoidBundle(copy);
       return copy;
     });

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { EARLIER_RELEASES, earlierRelease } from '../earlier-release.ts';
 import { ROOT, tool } from '../run.ts';
 import { Copies, firstFailure, type Result } from './copies.ts';
 import { drawMutants, findMutants, type Mutant, noteSimulation, noteTitle, staleMutants, suiteOf } from './mutants.ts';
@@ -44,6 +45,10 @@ const stale = staleMutants(findMutants(words));
 if (mutants.length === 0 || stale.length > 0) {
   console.error(mutants.length === 0 ? 'no planted fault has such a name' : stale.join('\n'));
   process.exit(1);
+}
+if (mutants.some(({ test }) => test.startsWith('test/earlier/'))) {
+  // The copies have no history to build them from.
+  EARLIER_RELEASES.forEach(earlierRelease);
 }
 const copies = new Copies(Math.max(1, Number(options.jobs) || 1));
 const { folder } = copies;

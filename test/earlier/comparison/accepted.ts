@@ -13,6 +13,14 @@ export function leavesReplaysAlone({ was, now }: Difference): boolean {
   return was.when !== 'in the replay' || (bothFail && was.stateHash === now.stateHash);
 }
 
+/** Whether the client now gets a reply of a length that the step claims, and that it did not get before. */
+function getsWholeClaim({ step, was, now }: Difference): boolean {
+  const lengths = [...step.code.matchAll(/claim(?:\(|, (?:s\.offer, )?)(\d+)/g)].map(
+    ([, length]) => ` ${length} bytes`,
+  );
+  return lengths.some((length) => ` ${now.value}`.includes(length) && !` ${was.value}`.includes(length));
+}
+
 /** The only differences that may exist. Each entry must match within the default seeds. */
 export const ACCEPTED: readonly Accepted[] = [
   {
@@ -29,6 +37,26 @@ export const ACCEPTED: readonly Accepted[] = [
     matches: ({ program, step, was }) =>
       /^library\.call\(\w+, '(setTimeout|setImmediate|queueMicrotask|nextTick)'/.test(step.name) &&
       (program.host !== 'kit' || was.when === 'after an hour'),
+  },
+  {
+    area: 'replies',
+    as: 'a new ability',
+    reason: 'A claim above the MTU is sent. 0.6.0 lost it, and earlier versions threw on the leader only.',
+    matches: getsWholeClaim,
+  },
+  {
+    area: 'replies',
+    as: 'a new ability',
+    reason: 'Such a claim can also be aborted, and the handler continues.',
+    matches: ({ step, was, now }) =>
+      step.name.includes('s.abort(') && was.verdict === 'no reply' && now.verdict === 'returns',
+  },
+  {
+    area: 'replies',
+    as: 'a corrected wrong result',
+    reason:
+      'The client is told of a reply that is too long for it. An error on the leader only made the members diverge.',
+    matches: ({ step, now }) => step.name.includes('#excessive') && now.value!.includes('event ERROR'),
   },
   {
     area: 'tables',

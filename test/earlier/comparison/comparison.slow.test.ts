@@ -6,6 +6,7 @@ import { ROOT } from '../../../scripts/run.ts';
 import { ACCEPTED, leavesReplaysAlone } from './accepted.ts';
 import { buffers } from './areas/buffers.ts';
 import { guard } from './areas/guard.ts';
+import { replies } from './areas/replies.ts';
 import { sbe } from './areas/sbe.ts';
 import { state } from './areas/state.ts';
 import { declarations, tables } from './areas/tables.ts';
@@ -21,6 +22,7 @@ const AREAS = {
   tables: [tables, 20],
   declarations: [declarations, 1],
   guard: [guard, 4],
+  replies: [replies, 1],
 } as const;
 const FIRST_SEED = Number(process.env['PROPERTY_SEED'] ?? 1);
 
@@ -31,7 +33,7 @@ const dists = RELEASES.map((commit) => earlierRelease(commit));
 const skip = dists.includes(undefined) && 'NOT TESTED: this clone lacks an earlier release; fetch the whole history';
 
 function pathsOf({ host, schema }: Program, dice: Dice): Path[] {
-  if (host === 'module') {
+  if (host === 'module' || host === 'served') {
     return schema === undefined ? ['unchanged'] : ['unchanged', 'regenerated'];
   }
   return [host === 'kit' ? dice.pick(['from the log', 'from a snapshot']) : 'from the log'];

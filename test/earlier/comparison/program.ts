@@ -13,8 +13,8 @@ export interface Step {
 }
 
 export interface Program {
-  /** The steps of a `kit` program see `s` and `ctx`, and its setup declares `state` and `limits`. */
-  readonly host: 'module' | 'kit' | 'clustered';
+  /** The steps of a `kit` program see `s` and `ctx`, and its setup declares `state` and `limits`. A `served` one has a real client. */
+  readonly host: 'module' | 'kit' | 'clustered' | 'served';
   readonly setup: string;
   readonly steps: readonly Step[];
   /** An SBE schema, whose generated code the program sees as `codecs`. The steps of such a program share no state. */

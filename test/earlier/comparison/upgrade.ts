@@ -33,7 +33,7 @@ export class Upgrade {
   /** A difference may change the state, and so all later results. Therefore the program runs again without those steps. */
   async differences(program: Program, path: Path): Promise<Difference[]> {
     const found = await this.#compare(program, path);
-    if (found.length === 0 || program.schema !== undefined || found[0]!.step === START) {
+    if (found.length === 0 || hasIndependentSteps(program) || found[0]!.step === START) {
       return found;
     }
     const steps = program.steps.filter((step) => found.every((difference) => difference.step !== step));
@@ -63,7 +63,7 @@ export class Upgrade {
 
   async #compare(program: Program, path: Path): Promise<Difference[]> {
     const [release, earlier, current] = [this.#release, this.#earlier, this.#current];
-    const { host, schema, steps } = program;
+    const { schema, steps } = program;
     const codecs = schema && (await earlier.generate(schema));
     const first = await earlier.run({ program, codecs, takesSnapshot: path === 'from a snapshot' });
     const { verdict, value } = first.outcomes[0]!;
@@ -73,7 +73,7 @@ export class Upgrade {
       return [];
     }
     const { data } = first;
-    const expected = host === 'module' ? first : await earlier.run({ program, data });
+    const expected = data === undefined ? first : await earlier.run({ program, data });
     const { outcomes } = await current.run({
       program,
       data,
@@ -86,8 +86,12 @@ export class Upgrade {
       const isSame = was.verdict === now.verdict && was.value === now.value && was.stateHash === now.stateHash;
       return isSame ? [] : [{ release, path, program, step, was, now }];
     });
-    return schema === undefined ? found.filter((each) => kindOf(each) === kindOf(found[0]!)) : found;
+    return hasIndependentSteps(program) ? found : found.filter((each) => kindOf(each) === kindOf(found[0]!));
   }
+}
+
+function hasIndependentSteps({ host, schema }: Program): boolean {
+  return schema !== undefined || host === 'served';
 }
 
 export function kindOf({ release, path, program, step, was, now }: Difference): string {

@@ -1,6 +1,7 @@
 // Runs programs with one version of the package. Each version has a thread, because its guard replaces globals.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -9,6 +10,7 @@ import { Member } from './member.ts';
 import { codeOf, show } from './outcomes.ts';
 import type { Outcome, Program, Release } from './program.ts';
 import { recordUpgrade, underRulesOf } from './rules.ts';
+import { runServed } from './served-run.ts';
 import { type Data, ServiceRun } from './service-run.ts';
 
 export interface Job {
@@ -27,8 +29,10 @@ export interface Answer {
   readonly data?: Data;
 }
 
-const { dist, project } = workerData as { dist: string; project: string };
-const load = (name: string) => import(pathToFileURL(join(dist, name)).href);
+const { project } = workerData as { project: string };
+/** Follows the exports of the package, as the programs do. Those of a mutant bypass the bundle. */
+const { resolve } = createRequire(join(project, 'main.js'));
+const load = (entry: string) => import(pathToFileURL(resolve(`aeron-ts/${entry}`)).href);
 let fileCount = 0;
 
 function write(source: string): string {
@@ -60,7 +64,7 @@ async function runModule(url: string): Promise<Answer> {
 
 async function runService(url: string, { program, data, replaces, takesSnapshot = false }: Job): Promise<Answer> {
   const [{ ServiceReplay }, { SimulatedWorld }, { serviceModuleOf }] = await Promise.all(
-    ['cluster.js', 'platform-simulated.js', 'kit.js'].map(load),
+    ['cluster', 'platform/simulated', 'kit'].map(load),
   );
   const { serviceModule, serviceArguments } = serviceModuleOf(url, 'compared');
   const results: unknown[] = [];
@@ -92,6 +96,10 @@ async function answer(job: Job): Promise<Answer> {
   }
   const url = write(sourceOf(job));
   try {
+    if (job.program.host === 'served') {
+      const stack = { ...(await load('simulation')), ...(await load('cluster')) };
+      return { outcomes: await runServed(stack, (await import(url)).service, job.program.steps) };
+    }
     return await (job.program.host === 'module' ? runModule(url) : runService(url, job));
   } catch (error) {
     return { outcomes: [{ step: -1, when: 'at once', verdict: codeOf(error), value: String(error) }] };

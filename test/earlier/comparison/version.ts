@@ -25,7 +25,7 @@ export class Version {
     symlinkSync(join(dist, '..', '..'), join(project, 'node_modules/aeron-ts'));
     symlinkSync(join(ROOT, 'node_modules/zod'), join(project, 'node_modules/zod'));
     this.#dist = dist;
-    this.#worker = new Worker(new URL('./version-worker.js', import.meta.url), { workerData: { dist, project } });
+    this.#worker = new Worker(new URL('./version-worker.js', import.meta.url), { workerData: { project } });
   }
 
   async run(job: Job): Promise<Answer> {

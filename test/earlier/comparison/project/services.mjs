@@ -1,4 +1,5 @@
 // Turns the steps of a generated program into a service of either API.
+import { AtomicBuffer, BufferClaim, sendReply } from 'aeron-ts';
 import { defineService } from 'aeron-ts/kit';
 
 /** Depends on types and on order. Long texts are sampled. */
@@ -73,4 +74,73 @@ export function clustered(steps) {
       onResult(steps[step]());
     },
   });
+}
+
+const SESSION_HEADER_LENGTH = 32;
+const TEXT = AtomicBuffer.copyOf(Uint8Array.from({ length: 1 << 17 }, (_, i) => i % 251));
+
+/** The ways in which a service sends `length` bytes of a text, and deals with a refusal. */
+function repliesTo(cluster, session) {
+  const bufferClaim = new BufferClaim();
+  const retry = (attempt) => {
+    while (attempt() < 0) {
+      cluster.idleStrategy.idle(0);
+    }
+  };
+  const s = {
+    offer: (length, from = 0) => retry(() => session.offer(TEXT, from, length)),
+    offerVector(length, from = 0) {
+      const half = length >> 1;
+      const vectors = [
+        { buffer: TEXT, offset: from, length: half },
+        { buffer: TEXT, offset: from + half, length: length - half },
+      ];
+      retry(() => session.offerVector(vectors));
+    },
+    claim(length, from = 0) {
+      retry(() => session.tryClaim(length, bufferClaim));
+      bufferClaim.buffer.putBytes(bufferClaim.offset + SESSION_HEADER_LENGTH, TEXT, from, length);
+      bufferClaim.commit();
+    },
+    sendReply: (length, from = 0) => sendReply(cluster, session, TEXT.copyBytes(from, length)),
+    abort(length) {
+      retry(() => session.tryClaim(length, bufferClaim));
+      bufferClaim.abort();
+    },
+    close: () => session.close(),
+    orElse(way, otherWay, length, from) {
+      try {
+        way(length, from);
+      } catch {
+        otherWay(length, from);
+      }
+    },
+    halving(way, length, from = 0) {
+      const half = length >> 1;
+      const inHalves = () => [s.halving(way, half, from), s.halving(way, length - half, from + half)];
+      s.orElse(way, inHalves, length, from);
+    },
+  };
+  return s;
+}
+
+export function served(steps) {
+  return {
+    onStart(cluster) {
+      this.cluster = cluster;
+    },
+    onSessionMessage(session, time, buffer, offset, length) {
+      const [via, step] = JSON.parse(buffer.getStringWithoutLength(offset, length));
+      this.replies = repliesTo(this.cluster, session);
+      if (via === 'timer') {
+        this.cluster.scheduleTimer(BigInt(step), time + 1n);
+      } else {
+        steps[step](this.replies);
+      }
+    },
+    onTimerEvent(step) {
+      steps[step](this.replies);
+    },
+    onTakeSnapshot() {},
+  };
 }
