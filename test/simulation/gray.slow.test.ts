@@ -30,6 +30,7 @@ describe('A simulated cluster keeps answering and loses nothing', () => {
   for (const [seed, ...kinds] of [
     [280221, 'closed ports', 'cut path'], // No client reaches the leader.
     [280286, 'lost long packets', 'slow syncs'],
+    [8810067, 'cut path', 'slow syncs'], // Each commit takes just under the limit of a standstill.
   ] as const) {
     it(`with a leader that has several faults: ${kinds.join(', ')}`, async () => {
       await passes(graySuite, seed, ...kinds.map((kind) => `fault: ${kind}`));

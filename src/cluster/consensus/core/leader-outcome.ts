@@ -27,7 +27,8 @@ export interface Observation {
  * Judges a leader by its outcome, whatever the cause: do calls arrive, and are they committed and applied?
  *
  * A standstill does not count while this member is still getting the entry that the leader waits for. Overload only lengthens the
- * queue, and never stops its head. If the next leader does no better, the fault is elsewhere, and each limit doubles.
+ * queue, and never stops its head. Each step forgives only half of the limit, or a leader could crawl just below it for ever. If the
+ * next leader does no better, the fault is elsewhere, and each limit doubles.
  */
 export class LeaderOutcome {
   /** A `Complaint`. */
@@ -51,9 +52,11 @@ export class LeaderOutcome {
     const hasGrown = this.#logPosition !== NULL_VALUE && this.#logPosition < own.logPosition;
     const isCatchingUp = own.isCopying || (hasGrown && this.#logPosition <= servedPosition);
     const standsStill = isLeading && servedPosition === this.#servedPosition && servedPosition < leader!.logPosition;
+    const limitNs = MAX_STANDSTILL * this.#unitNs * 2 ** this.#doublings;
+    const unforgivenNs = Math.max(0, Math.min(this.#standstillNs - own.allowanceNs, limitNs) - limitNs / 2);
     this.#servedPosition = servedPosition;
     this.#logPosition = own.logPosition;
-    this.#standstillNs = standsStill && !isCatchingUp ? this.#standstillNs + elapsedNs : 0;
+    this.#standstillNs = !isLeading || isCatchingUp ? 0 : standsStill ? this.#standstillNs + elapsedNs : unforgivenNs;
     this.#unreachableNs = isLeading && own.isShutOut ? this.#unreachableNs + elapsedNs : 0;
 
     const complaint = this.#judge(own);

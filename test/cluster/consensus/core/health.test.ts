@@ -98,6 +98,19 @@ describe('A follower of a leader that stands still', () => {
     assert.equal(untilComplaint(member), 3);
   });
 
+  it('complains if each step takes just under the limit, but not if it takes under half of that', () => {
+    const complains = (stepMs: number) => {
+      const { health } = idleMember(false);
+      for (let ms = 0; ms < 60_000 && health.report.suspectId !== 1; ms += 10) {
+        const servedPosition = 1e6 + 32 * Math.floor(ms / stepMs);
+        health.reports.add({ ...health.report, memberId: 1, servedPosition, logPosition: 2e6 });
+        health.onCheck(CHECK, 1, false);
+      }
+      return health.report.suspectId === 1;
+    };
+    assert.deepEqual([1400, 2000, 2900].map(complains), [false, true, true]);
+  });
+
   it('does not complain while its own disk has work, or while it catches up', () => {
     assert.equal(untilComplaint(idleMember(false), { receivedPosition: 128 }), 100);
     const member = idleMember(false);
