@@ -3,7 +3,7 @@ import { MILLISECOND_NS } from '../../src/agrona/internal.ts';
 import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
 import { drawOverloadScenario, overloadSuite } from '../../src/simulation/cluster/overload-suite.ts';
 import type { Incident } from '../../src/simulation/cluster/scenario.ts';
-import { itPassesSeeds } from './suite-seeds.ts';
+import { itPassesSeeds, passes } from './suite-seeds.ts';
 
 /** Runs the checks of the suite on three equal members, with three jobs that each offer twice the capacity. */
 function play(incidents: Incident[], { handlerMs = 10, ignoresLimits = false } = {}): void {
@@ -24,6 +24,10 @@ describe('A simulated cluster that is offered more than it can do', () => {
 
   it('transfers the leadership in time although Java clients have full buffers', () =>
     play(['transfer'], { ignoresLimits: true }));
+
+  it('transfers the leadership after limits have expired under a blocked leader', async () => {
+    await passes(overloadSuite, 8810008, 'fault: busy', 'fault: transfer');
+  });
 
   itPassesSeeds(overloadSuite, 3, ['fault: follower restarts']);
 });

@@ -9,6 +9,8 @@ export const BULK_MARK = '/bulk#';
 const MAX_OVERDUE_NS = 20 * MILLISECOND_NS;
 /** A leader announces its first limit within this time. */
 const BURST_NS = 200 * MILLISECOND_NS;
+/** A limit expires a second after the leader's last renewal, which may be somewhat older than its last answer. */
+const LIMIT_EXPIRY_NS: number = 900 * MILLISECOND_NS;
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + SessionMessageHeaderEncoder.BLOCK_LENGTH;
 
 /** Sends requests at a fixed rate, as far as the session takes them, without waiting for answers. */
@@ -19,6 +21,7 @@ export class BulkJob {
   #dueNs: number = 0;
   #sent: number = 0;
   #answered: number = 0;
+  #progress: { readonly termId: number; readonly answered: number; readonly timeNs: number } | undefined;
   #burst: { readonly cluster: AeronCluster; readonly endNs: number; lastSent: number } | undefined;
 
   constructor(name: string, scenario: BulkScenario) {
@@ -31,7 +34,7 @@ export class BulkJob {
     return this.#answered === this.#sent;
   }
 
-  /** The unanswered requests that a tight loop has sent before its session could get a limit. */
+  /** The unanswered requests that a tight loop has sent before its session could get a limit, or while its leader was blocked. */
   get burstCount(): number {
     const { ignoresLimits, intervalNs } = this.#scenario;
     return ignoresLimits || intervalNs > 0 ? 0 : Math.max(0, (this.#burst?.lastSent ?? 0) - this.#answered);
@@ -50,7 +53,12 @@ export class BulkJob {
       this.#dueNs += intervalNs;
       this.#sent++;
     }
-    if (nowNs < this.#burst.endNs) {
+    const termId = cluster.leadershipTermId;
+    if (this.#progress?.termId !== termId || this.#progress.answered !== this.#answered) {
+      this.#progress = { termId, answered: this.#answered, timeNs: nowNs };
+    }
+    const isUnlimited = nowNs < this.#burst.endNs || nowNs - this.#progress.timeNs > LIMIT_EXPIRY_NS;
+    if (isUnlimited && this.#sent > before) {
       this.#burst.lastSent = this.#sent;
     }
     return this.#sent - before;
