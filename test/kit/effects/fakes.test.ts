@@ -71,11 +71,21 @@ describe('Effects in a mock cluster', () => {
     assert.deepEqual([shop.ended(), shop.effects], [[[1, 'paid']], []]);
   });
 
-  it('refuse a misspelled fake, as a simulation does', async () => {
+  it('warn of a fake that may be misspelled, and leave the similar effect pending', async (t) => {
+    const warn = t.mock.method(console, 'log', () => {});
     const effects = { chrage: () => 'paid', mail() {} };
-    const refusal = { code: 'CONFIGURATION', message: /fake 'chrage'.* no such effect; did you mean 'charge'\?/ };
-    await assert.rejects(mockCluster(till, { effects }).runEffects(), refusal);
-    await assert.rejects(simulate(till, { effects, seeds: 1, workload: (client) => client.buy() }), refusal);
+    const shop = mockCluster(till, { effects });
+    shop.buy();
+    await shop.runEffects();
+    assert.deepEqual([shop.ended(), shop.effects.length], [[], 1]);
+    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'chrage'.* no such effect; did you mean 'charge'\?$/);
+  });
+
+  it('warn of it in a simulation too', async (t) => {
+    const warn = t.mock.method(console, 'log', () => {});
+    const effects = { charge: () => 'paid', mall() {} };
+    await simulate(till, { effects, seeds: 1, workload: (client) => client.buy() });
+    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'mall'.* did you mean 'mail'\?$/);
   });
 
   it('warn once of a fake that belongs to another service, and run the others', async (t) => {
