@@ -206,14 +206,14 @@ export class ClusterClient {
     if (this.#sendQueue.isEmpty && this.#tryOffer(bytes) >= 0) {
       return this.#sentCount;
     }
-    if (signal !== undefined) {
+    if (signal !== undefined && this.session.context.loadShedding) {
       this.#shedder ??= new SendShedder();
     }
     const shedder = this.#shedder;
     const queuedNs = shedder === undefined ? 0 : this.#nowNs;
     let number = 0;
     const offer = () => {
-      if (signal !== undefined && this.#sheds(shedder!, queuedNs)) {
+      if (signal !== undefined && shedder !== undefined && this.#sheds(shedder, queuedNs)) {
         throw withoutStack(overloadedError);
       }
       const position = this.#tryOffer(bytes);

@@ -80,6 +80,14 @@ export const AERON_CLUSTER_OPTIONS = defineOptions({
     description: 'Name of this client, shown by logs and counters of the cluster.',
     check: CommonContext.checkClientName,
   }),
+  loadShedding: Option.boolean({
+    property: 'aeron.cluster.client.load.shedding',
+    default: true,
+    description:
+      'Refuse queued sends and calls that have a signal with `OVERLOADED` while most of them time out. With false, ' +
+      'they wait for their signal, and only a call with a `deadline` can be refused. The variable also applies to ' +
+      '`connect` and `connectCluster`.',
+  }),
   isIngressExclusive: Option.boolean({
     default: true,
     description:

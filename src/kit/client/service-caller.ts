@@ -108,6 +108,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   /** The limit for messages to the service, because longer ones would be lost every time. */
   #maxMessageLength: number;
   #isClosed = false;
+  #isShedding: boolean = true;
   /** The time of the last message from the service while responses are pending. */
   #quietSinceNs = 0;
   #resendAfterNs = FIRST_RESEND_NS;
@@ -294,6 +295,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   onSession(session: ClusterClient): void {
     this.#connection.use(session);
+    this.#isShedding = session.session.context.loadShedding;
     session.on('stateChange', () => this.#flow.onInterruption(this.#nowNs));
     session.on('newLeader', () => this.#onLeader());
     session.on('refused', ({ reason, head }) =>
@@ -427,7 +429,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   #patienceOf(name: string, deadlineMs: number | undefined, options: LightCallOptions): Patience | undefined {
-    const { signal, timeLeftMs = Infinity, isPatient = false } = options;
+    const { signal } = options;
+    const { timeLeftMs = Infinity, isPatient = false } = this.#isShedding ? options : { isPatient: true };
     if (signal === undefined && deadlineMs === undefined) {
       return undefined;
     }

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { WebSocket } from 'ws';
+import type { ClusterClientOptions } from '../../../src/cluster/mod.ts';
 import { handler } from '../../../src/kit/http/mod.ts';
 import { type CallError, defineService } from '../../../src/kit/mod.ts';
 import { httpClient, socketClient } from '../../../src/kit/remote/mod.ts';
-import type { SimulatedWorld } from '../../../src/simulation/mod.ts';
+import { SimulatedMediaDriver, type SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { ThreeMembers } from '../../cluster/consensus/three-members.ts';
 import { SimulatedService } from '../simulated-service.ts';
 import { keepRunning, listen } from '../sockets/gateways.ts';
@@ -36,12 +37,8 @@ async function busyShop(memberCount = 1) {
   return { shop, service, client };
 }
 
-/** Offers a multiple of the capacity, then half of it. Each caller gives up after a second. */
-async function checkOverload(
-  world: SimulatedWorld,
-  load: number,
-  call: (signal: AbortSignal) => Promise<unknown>,
-): Promise<void> {
+/** Each caller gives up after a second. */
+function offeredLoad(world: SimulatedWorld, call: (signal: AbortSignal) => Promise<unknown>) {
   const { scheduler } = world.host('callers').process('callers').platform;
   const codes = new Set<string>();
   let [answered, failed] = [0, 0];
@@ -63,13 +60,23 @@ async function checkOverload(
     await world.settleUntil(() => false, durationMs * MS);
     return (answered * COST_MS) / durationMs;
   };
+  return { codes, shareAnswered, failed: () => failed };
+}
+
+/** Offers a multiple of the capacity, then half of it. */
+async function checkOverload(
+  world: SimulatedWorld,
+  load: number,
+  call: (signal: AbortSignal) => Promise<unknown>,
+): Promise<void> {
+  const { codes, shareAnswered, failed } = offeredLoad(world, call);
   await shareAnswered(load, 4000);
   const share = await shareAnswered(load, 2000);
   assert.ok(share >= 0.95, `${share} of the capacity was answered in time`);
   assert.ok(codes.has('OVERLOADED'));
   await shareAnswered(0.5, 2000);
   assert.ok((await shareAnswered(0.5, 500)) >= 0.45);
-  assert.equal(failed, 0);
+  assert.equal(failed(), 0);
 }
 
 function post(accept: string, signal: AbortSignal | null = null): Request {
@@ -101,28 +108,51 @@ describe('an overloaded cluster answers in time, and recovers', () => {
   });
 
   it('for a plain client', async () => {
-    const answers: Array<(value?: unknown) => void> = [];
-    const members: ThreeMembers = new ThreeMembers({
-      newService: () => ({
-        onSessionMessage(_session, _time, buffer, offset) {
-          members.world.compute(COST_MS * MS);
-          answers[buffer.getInt32(offset)]!();
-        },
-      }),
-    });
-    await members.until(() => members.cluster.leader !== undefined);
-    await members.connect('', undefined, { ingressChannel: 'aeron:udp?term-length=1m' });
-    await checkOverload(
-      members.world,
-      5,
-      (signal) =>
-        new Promise((resolve, reject) => {
-          const id = Int32Array.of(answers.push(resolve) - 1);
-          members.client.send(new Uint8Array(id.buffer), { signal }).catch(reject);
-        }),
-    );
+    const { world, send } = await busyPlainClient();
+    await checkOverload(world, 5, send);
   });
 });
+
+describe('with loadShedding off, an overloaded client waits for its signals', () => {
+  it('in the kit', async () => {
+    const { shop, service } = await busyShop();
+    const { host, aeronDirectoryName } = SimulatedMediaDriver.launch(
+      service.world.host('patient', { addresses: ['10.0.2.1'] }),
+    );
+    const { platform } = host.process('client', { variables: { AERON_CLUSTER_CLIENT_LOAD_SHEDDING: 'false' } });
+    const client = await service.connect<typeof shop>({ platform, aeronDirectoryName });
+    const load = offeredLoad(service.world, (signal) => client.order(undefined, { signal }));
+    await load.shareAnswered(2, 6000);
+    assert.deepEqual([...load.codes], ['CANCELLED']);
+  });
+
+  it('as a plain client', async () => {
+    const { world, send } = await busyPlainClient({ loadShedding: false });
+    const load = offeredLoad(world, send);
+    await load.shareAnswered(5, 6000);
+    assert.deepEqual([...load.codes], [DOMException.ABORT_ERR]);
+  });
+});
+
+async function busyPlainClient(options: ClusterClientOptions = {}) {
+  const answers: Array<(value?: unknown) => void> = [];
+  const members: ThreeMembers = new ThreeMembers({
+    newService: () => ({
+      onSessionMessage(_session, _time, buffer, offset) {
+        members.world.compute(COST_MS * MS);
+        answers[buffer.getInt32(offset)]!();
+      },
+    }),
+  });
+  await members.until(() => members.cluster.leader !== undefined);
+  await members.connect('', undefined, { ingressChannel: 'aeron:udp?term-length=1m', ...options });
+  const send = (signal: AbortSignal) =>
+    new Promise((resolve, reject) => {
+      const id = Int32Array.of(answers.push(resolve) - 1);
+      members.client.send(new Uint8Array(id.buffer), { signal }).catch(reject);
+    });
+  return { world: members.world, send };
+}
 
 describe('a call with a deadline', () => {
   const OVERLOADED = { code: 'OVERLOADED', outcome: 'not applied' };
