@@ -10,6 +10,7 @@ import {
   type FollowOptions,
   type LightCallOptions,
   type WatchOptions,
+  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import {
   type CallRemark,
@@ -187,6 +188,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    * @throws Rejection; CallError; AeronError INVALID_DURATION
    */
   call(name: string, input: unknown, options?: OwnCallOptions): Promise<unknown> {
+    warnOfMisplacedOptions(name, input, options, this.#platform.environment);
     const span = this.#options.isTraced === true && isTracing() ? this.#startSpan(name, options?.traceAs) : undefined;
     return this.#call(name, input, options, span);
   }
@@ -275,6 +277,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   watch(name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown> {
+    warnOfMisplacedOptions(name, input, options, this.#platform.environment);
     const encode = () => {
       if (this.#isClosed) {
         throw closedError(false);

@@ -36,6 +36,7 @@ export type {
   Validator,
 } from './handler.ts';
 export { isHidden } from './hidden.ts';
+export { type Method, warnOfMisplacedOptions } from './misplaced-options.ts';
 export { type ContextOf, definePart, mergeParts, type ServicePart, type StateOf } from './parts.ts';
 export { Rejection } from './rejection.ts';
 export type { AnyService, Service, ServiceLimits } from './service.ts';

@@ -1,5 +1,6 @@
 import type { Duration } from '../../platform/options/mod.ts';
 import type { AnyUser } from './access.ts';
+import type { Method } from './misplaced-options.ts';
 import type { Service } from './service.ts';
 import type { Topic } from './topic.ts';
 
@@ -48,10 +49,7 @@ type Call<Handler, Options> = Handler extends {
 // biome-ignore lint/suspicious/noExplicitAny: stands for every function
 type ResultOf<Handle> = Handle extends (...parameters: any) => infer Result ? Result : never;
 
-/** Makes the input optional if it may be undefined. */
-type CallOf<Input, Result, Options> = undefined extends Input
-  ? (input?: Input, options?: Options) => Promise<Result>
-  : (input: Input, options?: Options) => Promise<Result>;
+type CallOf<Input, Result, Options> = Method<Input, Options, Promise<Result>>;
 
 export interface CallOptions<Who = AnyUser> {
   /**

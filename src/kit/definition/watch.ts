@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import type { Method } from './misplaced-options.ts';
 import type { CallOptions, QueryName } from './service-client.ts';
 
 /** The key of the method behind `watch`. It is a symbol, so that it cannot collide with the name of a handler. */
@@ -18,10 +19,8 @@ export interface Watchable {
 /** The queries of a client, as methods that return live results. */
 export type LiveQueries<Client> = { readonly [Name in QueryName<Client>]: LiveQuery<Client[Name]> };
 
-type LiveQuery<Method> = Method extends (...parameters: infer Given) => infer Result
-  ? undefined extends Given[0]
-    ? (input?: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>>
-    : (input: Given[0], options?: OptionsOf<Given[1]>) => AsyncIterableIterator<Awaited<Result>>
+type LiveQuery<Query> = Query extends (...parameters: infer Given) => infer Result
+  ? Method<Given[0], OptionsOf<Given[1]>, AsyncIterableIterator<Awaited<Result>>>
   : never;
 
 /** The options of the call, such as its typed `user`. */

@@ -9,6 +9,7 @@ import {
   type TopicGap,
   type TopicReset,
   type WatchOptions,
+  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import type { GatewayFrame, Subscribe } from '../wire/mod.ts';
 import { errorOf, toJson } from '../wire/mod.ts';
@@ -171,9 +172,10 @@ export function watching(
   carrier: Carrier,
   name: string,
   input: unknown,
-  { signal }: WatchOptions = {},
+  options?: WatchOptions,
 ): AsyncIterableIterator<unknown> {
-  const subscription = new Subscription(carrier, { type: 'watch', name, input }, signal);
+  warnOfMisplacedOptions(name, input, options, console);
+  const subscription = new Subscription(carrier, { type: 'watch', name, input }, options?.signal);
   async function* changes() {
     let last: string | undefined;
     for (let frame = await subscription.take(); frame !== undefined; frame = await subscription.take()) {

@@ -1,4 +1,4 @@
-import type { CallOptions } from '../definition/mod.ts';
+import { type CallOptions, warnOfMisplacedOptions } from '../definition/mod.ts';
 
 /**
  * Properties that the language, frameworks and test tools look up on any object, and call if they exist. These clients do not
@@ -16,6 +16,9 @@ export function withCalls<Client>(
     get: (target, name) =>
       typeof name === 'symbol' || name in target || HOOKS.test(name)
         ? Reflect.get(target, name)
-        : (input: unknown, options: CallOptions = {}) => call(name, input, options),
+        : (input: unknown, options?: CallOptions) => {
+            warnOfMisplacedOptions(name, input, options, console);
+            return call(name, input, options === undefined ? {} : options);
+          },
   }) as Client;
 }

@@ -27,7 +27,9 @@ import {
   type Service,
   type ServiceClient,
   WATCH,
+  type WatchOptions,
   type WithTopics,
+  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import { checkUser, decode, encode, timelineOf } from '../encoding/mod.ts';
 import { appVersionOf, identityIn, readServiceNote, STANDBY_PRINCIPAL, writeServiceNote } from '../host/mod.ts';
@@ -274,11 +276,17 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   };
   const methods = Object.keys(handlers).map((each) => [
     each,
-    (input: unknown, call?: CallOptions) => query(each, input, call),
+    (input: unknown, call?: CallOptions) => {
+      warnOfMisplacedOptions(each, input, call, defaultPlatform().environment);
+      return query(each, input, call);
+    },
   ]);
   return {
     ...Object.fromEntries(methods),
-    [WATCH]: watches.watch,
+    [WATCH]: (name: string, input: unknown, how?: WatchOptions) => {
+      warnOfMisplacedOptions(name, input, how, defaultPlatform().environment);
+      return watches.watch(name, input, how);
+    },
     follow: topics.follow.bind(topics),
     close,
     closed,

@@ -12,12 +12,14 @@ import {
   type Duration,
   durationMs,
   type EffectsOf,
+  type Method,
   type QueriesOf,
   type Service,
   type ServiceClient,
   WATCH,
   type WatchOptions,
   type WithQueries,
+  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import { decode, EFFECTS, encodeCallFor, subscriptionName } from '../encoding/mod.ts';
 import {
@@ -35,6 +37,10 @@ import { MockWatches } from './mock-watches.ts';
 
 /** The initial cluster time: 1 January 2026. */
 const START_MS = Date.UTC(2026, 0, 1);
+
+const TEST_OUTPUT = {
+  warn: (message: string): void => void new TestLog().write({ level: 'warn', message, fields: {} }),
+};
 
 /** The commands and queries of a service as synchronous methods, together with the members of `MockMembers`. */
 export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> &
@@ -60,7 +66,7 @@ type MockCalls<Client> = {
 type MockCall<Call> = Call extends (...parameters: infer Parameters) => Promise<infer Result>
   ? Parameters extends readonly [infer Input, ...unknown[]]
     ? (input: Input, options?: MockCallOptions<Parameters[1]>) => Result
-    : (input?: Parameters[0], options?: MockCallOptions<Parameters[1]>) => Result
+    : Method<Parameters[0], MockCallOptions<Parameters[1]>, Result>
   : never;
 
 /** The options of a real call, and the caller's credential, such as 'client:billing'. A number is ignored, so `inputs.map(mock.add)` works. */
@@ -184,6 +190,7 @@ class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   }
 
   call(name: string, input?: unknown, options?: MockCallOptions): unknown {
+    warnOfMisplacedOptions(name, input, options, TEST_OUTPUT);
     const { user, idempotencyKey, credential } = typeof options === 'object' ? options : {};
     const outcome = this.#apply(encodeCallFor(user, name, input, idempotencyKey), credential);
     this.#watches.update();
@@ -241,6 +248,7 @@ class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   }
 
   [WATCH](name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown> {
+    warnOfMisplacedOptions(name, input, options, TEST_OUTPUT);
     return this.#watches.watch(name, input, options);
   }
 
