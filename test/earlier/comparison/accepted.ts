@@ -34,7 +34,8 @@ export const ACCEPTED: readonly Accepted[] = [
     area: 'guard',
     as: 'a corrected wrong result',
     reason: 'A logger schedules work only when it is idle, so refusing that failed a call on some members only.',
-    matches: ({ program, step, was }) =>
+    matches: ({ release, program, step, was }) =>
+      release !== '48f40d10' &&
       /^library\.call\(\w+, '(setTimeout|setImmediate|queueMicrotask|nextTick)'/.test(step.name) &&
       (program.host !== 'kit' || was.when === 'after an hour'),
   },

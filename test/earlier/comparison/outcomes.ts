@@ -20,6 +20,10 @@ function textOf(value: unknown): string {
   if (value instanceof Promise) {
     return 'a promise';
   }
+  if (typeof Object(value).hasRef === 'function') {
+    // Its ids and times differ between threads.
+    return 'a timer';
+  }
   return Array.isArray(value)
     ? `[${value.map(textOf).join(', ')}]`
     : inspect(value, {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,6 +21,8 @@ export class Version {
   constructor(dist: string) {
     const project = this.#project;
     cpSync(join(ROOT, 'test/earlier/comparison/project'), project, { recursive: true });
+    // Otherwise, a package.json of aeron-ts above the temporary folder would resolve its own name.
+    writeFileSync(join(project, 'package.json'), '{}');
     cpSync(join(project, 'library.mjs'), join(project, 'node_modules/library/index.mjs'));
     symlinkSync(join(dist, '..', '..'), join(project, 'node_modules/aeron-ts'));
     symlinkSync(join(ROOT, 'node_modules/zod'), join(project, 'node_modules/zod'));
