@@ -805,6 +805,8 @@
       <field name="results" id="8" type="int32" description="Sum of the hashes of their results"/>
       <field name="gaps" id="9" type="int32" description="Number of entries whose results are unknown"/>
       <field name="answers" id="10" type="int32" description="Number of entries that the sender has answered as the leader"/>
+      <field name="replies" id="12" type="int32" description="Sum of the hashes of the replies to their senders; absent in a block of 24 bytes"/>
+      <field name="replyGaps" id="13" type="int32" description="Number of entries for which that reply is unknown; likewise absent"/>
     </group>
   </sbe:message>
 </sbe:messageSchema>

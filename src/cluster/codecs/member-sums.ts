@@ -85,7 +85,7 @@ export class MemberSumsSumsEncoder {
     this.buffer = message.buffer;
     this.count = count;
     this.index = -1;
-    message.buffer.view.setUint16(start, 24, true);
+    message.buffer.view.setUint16(start, 32, true);
     message.buffer.view.setUint16(start + 2, count, true);
     message.limit = start + 4;
     return this;
@@ -96,7 +96,7 @@ export class MemberSumsSumsEncoder {
     checkCount('entry of sums', this.index + 1, this.count - 1);
     this.index++;
     this.offset = this.message.limit;
-    this.message.limit = this.offset + 24;
+    this.message.limit = this.offset + 32;
     return this;
   }
 
@@ -127,6 +127,18 @@ export class MemberSumsSumsEncoder {
   /** Number of entries that the sender has answered as the leader */
   answers(value: number): MemberSumsSumsEncoder {
     this.buffer.view.setInt32(this.offset + 20, value, true);
+    return this;
+  }
+
+  /** Sum of the hashes of the replies to their senders; absent in a block of 24 bytes */
+  replies(value: number): MemberSumsSumsEncoder {
+    this.buffer.view.setInt32(this.offset + 24, value, true);
+    return this;
+  }
+
+  /** Number of entries for which that reply is unknown; likewise absent */
+  replyGaps(value: number): MemberSumsSumsEncoder {
+    this.buffer.view.setInt32(this.offset + 28, value, true);
     return this;
   }
 }
@@ -266,5 +278,15 @@ export class MemberSumsSumsDecoder {
   /** Number of entries that the sender has answered as the leader */
   answers(): number {
     return this.buffer.view.getInt32(this.offset + 20, true);
+  }
+
+  /** Sum of the hashes of the replies to their senders; absent in a block of 24 bytes */
+  replies(): number {
+    return this.buffer.view.getInt32(this.offset + 24, true);
+  }
+
+  /** Number of entries for which that reply is unknown; likewise absent */
+  replyGaps(): number {
+    return this.buffer.view.getInt32(this.offset + 28, true);
   }
 }

@@ -94,12 +94,12 @@ export class ServiceReplay {
       leadershipTermId: sessionHeader.leadershipTermId,
       timestamp: time,
       timeUnit,
-      sessions: sessions.list.map(({ id, responseStreamId, responseChannel, encodedPrincipal, isClosing }) => ({
+      sessions: sessions.list.map(({ id, responseStreamId, responseChannel, encodedPrincipal, isCloseRequested }) => ({
         id,
         responseStreamId,
         responseChannel,
         encodedPrincipal,
-        isClosing,
+        isClosing: isCloseRequested,
       })),
     };
   }
@@ -112,7 +112,7 @@ export class ServiceReplay {
     const cluster = this.#cluster;
     const addSession = (parameters: SessionParameters & { readonly isClosing?: boolean }): void => {
       const session = new ContainerClientSession(parameters, cluster);
-      session.isClosing = parameters.isClosing ?? false;
+      session.isCloseRequested = parameters.isClosing ?? false;
       session.connect(cluster.aeron, () => {});
       session.isConnectSettled(cluster.aeron, () => {});
       cluster.sessions.add(session);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { whoIsWrong } from '../../../src/cluster/protocol/mod.ts';
-import { SumsComparison } from '../../../src/cluster/service/comparison/sums-comparison.ts';
+import { MemberSumsDecoder, MessageHeaderDecoder } from '../../../src/cluster/codecs/mod.ts';
+import { decodeSumsReport, encodeSumsReport, whoIsWrong } from '../../../src/cluster/protocol/mod.ts';
+import { SumsComparison, sumBetween } from '../../../src/cluster/service/comparison/sums-comparison.ts';
 import { EntrySums } from '../../../src/cluster/service/state/entry-sums.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 
@@ -117,6 +118,27 @@ describe('the comparison of running checksums', () => {
         [5007 * ENTRY, isOnlyOne],
       );
     }
+  });
+
+  it('compares the results in a report of the length of 0.6.0, which has no sums of replies', () => {
+    const sums = [96, 192].map((position) => ({
+      position,
+      log: 1,
+      results: position,
+      gaps: 0,
+      answers: 0,
+      replies: 7,
+      replyGaps: 0,
+    }));
+    const compare = (program: number) => {
+      const message = encodeSumsReport({ memberId: 1, memberCount: 3, program, askFrom: 0, askTo: 0, sums });
+      const decoder = new MemberSumsDecoder();
+      decoder.wrapAndApplyHeader(message, 0, new MessageHeaderDecoder());
+      const [start, end] = decodeSumsReport(decoder).sums;
+      return [message.capacity, sumBetween('results', start, end), sumBetween('replies', start, end)];
+    };
+    assert.deepEqual(compare(5), [104, 96, 0]);
+    assert.deepEqual(compare(0), [88, 96, undefined]);
   });
 
   it('blames nobody without a majority', () => {

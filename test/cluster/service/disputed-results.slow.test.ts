@@ -1,14 +1,20 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../../src/agrona/mod.ts';
-import { type Cluster, readSnapshot, writeSnapshot } from '../../../src/cluster/mod.ts';
+import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
+import { type ClientSession, type Cluster, readSnapshot, writeSnapshot } from '../../../src/cluster/mod.ts';
 import { type ResultComparison, verifiedService } from '../../../src/cluster/service/mod.ts';
 import { ThreeMembers } from '../consensus/three-members.ts';
 
 const SECOND_NS = 1_000_000_000;
 
-/** Three members that add their own fee to a total for each message, and reply with the total. */
-async function launch() {
+/** Sends a tick to a slow client. `lagging` has the ids of sessions, and is not replicated. */
+type Publish = (to: ClientSession, lagging: Set<number>, cluster: Cluster) => void;
+
+const TICK = new Uint8Array(4000);
+
+/** Three members that add their own fee to a total for each payment, and reply with the total. Other messages are ticks. */
+async function launch(publish?: Publish) {
   const settings = [0, 1, 2].map(() => ({
     fee: 1,
     program: 0,
@@ -20,13 +26,20 @@ async function launch() {
     newService: (id) => {
       let total = 0;
       let cluster: Cluster;
+      const lagging = new Set<number>();
       return verifiedService(
         {
           onStart(started, snapshot) {
             cluster = started;
             readSnapshot(cluster, snapshot, (buffer, offset) => void (total = buffer.getUint8(offset)));
           },
-          onSessionMessage(session) {
+          onSessionMessage(session, _time, buffer, offset, length) {
+            if (buffer.getStringWithoutLength(offset, length) !== 'pay') {
+              for (const each of cluster.clientSessions.filter((other) => other !== session)) {
+                publish!(each, lagging, cluster);
+              }
+              return;
+            }
             total += settings[id]!.fee;
             session?.offer(AtomicBuffer.ofString(`${total}`));
           },
@@ -67,7 +80,17 @@ async function launch() {
   };
   const isSilent = ({ host }: typeof leader) =>
     host.process('reader').platform.files.exists('/cluster/disputed-results');
-  return { three, settings, snapshots, leader, a: a!, b: b!, ask, restart, isSilent };
+  /** Connects a client with a small buffer, and sends more ticks at once than it has room for. */
+  const addSlowClient = async () => {
+    const { client } = three;
+    await three.connect('|term-length=64k', undefined, { onMessage() {} });
+    three.client = client;
+    for (let burst = 0; burst < 3; burst++) {
+      Array.from({ length: 30 }, () => three.send('tick'));
+      await three.settle(SECOND_NS / 3);
+    }
+  };
+  return { three, addSlowClient, settings, snapshots, leader, a: a!, b: b!, ask, restart, isSilent };
 }
 
 describe("members with compareResults 'enforce'", () => {
@@ -149,5 +172,66 @@ describe("members with compareResults 'enforce'", () => {
     settings[a.id]!.compareResults = 'warn';
     await restart(a);
     assert(!isSilent(a));
+  });
+});
+
+describe("a service that reacts to slow clients, with compareResults 'enforce'", () => {
+  const skip: Publish = (to, lagging) => void (lagging.has(to.id) || to.offer(TICK) > 0 || lagging.add(to.id));
+  const reactions: Record<string, Publish> = {
+    'closes them': (to) => void (!to.isClosing && to.offer(TICK) < 0 && to.close()),
+    'stops a list': (to) => void [1, 2, 3].some((byte) => to.offer(TICK.with(0, byte)) < 0),
+    'skips them from then on': skip,
+    'sets a timer': (to, _, cluster) => void (to.offer(TICK) < 0 && cluster.scheduleTimer(1n, cluster.time)),
+  };
+  for (const [what, publish] of Object.entries(reactions)) {
+    it(`keeps answering, and restarts, if it ${what}`, async () => {
+      const { three, addSlowClient, leader, ask, restart } = await launch(publish);
+      await addSlowClient();
+      assert.equal(await ask(), '1');
+      await restart(leader);
+      assert(leader.isRunning);
+      assert.equal(await ask(), '2');
+      assert.doesNotMatch(three.componentErrors.join(), /differs|stopped answering|unchanged code/);
+    });
+  }
+
+  it('stops a member with another state while a slow client is skipped, also the leader', async () => {
+    for (const isLeaderOdd of [false, true]) {
+      const { addSlowClient, settings, leader, a, b, ask, isSilent } = await launch(skip);
+      await addSlowClient();
+      settings[(isLeaderOdd ? leader : a).id]!.fee = 5;
+      await ask();
+      assert.deepEqual([leader, a, b].map(isSilent), [isLeaderOdd, true, isLeaderOdd]);
+    }
+  });
+
+  it('refuses a replay with other settings of what it has answered meanwhile', async () => {
+    const { three, addSlowClient, settings, leader, ask, restart } = await launch(skip);
+    await addSlowClient();
+    await ask();
+    settings[leader.id]!.fee = 5;
+    await restart(leader);
+    assert.match(three.componentErrors.join(), /refuses to serve: with unchanged code/);
+  });
+
+  it('only warns about the records of 0.6.0, which may lack refused replies, and enforces later ones', async () => {
+    let isNew = false;
+    const { three, addSlowClient, settings, leader, a, b, ask, restart } = await launch(
+      (to) => void (isNew && to.offer(TICK)),
+    );
+    await addSlowClient();
+    for (const member of [leader, a, b]) {
+      member.kill();
+      const { files } = member.host.process('operator').platform;
+      MemberDirectory.ofCluster(files, '/cluster').replace('replay-results', '{"code":"a"}');
+    }
+    isNew = true;
+    await restart(leader, a, b);
+    await three.connect();
+    assert.equal(await ask(), '1');
+    assert.match(three.componentErrors.join(), /with unchanged code/);
+    settings[leader.id]!.fee = 5;
+    await restart(leader);
+    assert(!leader.isRunning);
   });
 });

@@ -31,7 +31,7 @@ export interface ClientSession {
   readonly responseChannel: string;
   /** The client's identity, encoded by the authenticator of the consensus module; empty without one. */
   readonly encodedPrincipal: Uint8Array;
-  /** Whether this service has asked to close the session, and the close is not in the log yet. */
+  /** Whether this service has asked to close the session, and the close is not in the log yet. Members may disagree. */
   readonly isClosing: boolean;
 
   /** Asks the cluster to close the session. Does nothing when it is closed. */

@@ -5,14 +5,14 @@ import type { ConsensusModuleProxy } from '../consensus-module/consensus-module-
 import type { EntrySums } from '../state/entry-sums.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
 import { ResultDispute } from './result-dispute.ts';
-import { type Difference, type Subject, SumsComparison } from './sums-comparison.ts';
+import { type Difference, SumsComparison } from './sums-comparison.ts';
 
 const POLL_INTERVAL_NS: number = 20 * MILLISECOND_NS;
 /** How long the members get to narrow a difference down to one entry, and to find a majority. */
 const PATIENCE_NS: number = SECOND_NS;
 /** A warning is repeated, so that tools can tell whether it still applies. */
 const REPEAT_NS: number = 60 * SECOND_NS;
-const ADVICE: Readonly<Record<Subject, string>> = {
+const ADVICE: Readonly<Record<'log' | 'results', string>> = {
   log: 'Keep the data of all members, and see "A member cannot follow" in docs/operate/troubleshooting.md',
   results: 'Give all members the same code, settings and files; see "Clustered services" in docs/operate/divergence.md',
 };
@@ -76,7 +76,7 @@ export class MemberComparison {
       this.#act(verdict);
     }
     try {
-      this.#dispute?.judge(verdict?.subject === 'results' && !verdict.isOfOtherProgram ? verdict : undefined);
+      this.#dispute?.judge(verdict?.subject !== 'log' && !verdict?.isOfOtherProgram ? verdict : undefined);
     } finally {
       this.#silence(this.#dispute?.reason);
     }
@@ -111,7 +111,8 @@ export class MemberComparison {
   }
 
   #act(difference: Difference): void {
-    const { subject, wrong, isNarrow, isOnlyOne } = difference;
+    const { wrong, isNarrow, isOnlyOne } = difference;
+    const subject = difference.subject === 'log' ? 'log' : 'results';
     if (subject === 'log' && wrong === 'this') {
       throw this.#leave(describe(difference), isNarrow && isOnlyOne ? 'misread' : 'diverged');
     }

@@ -3,8 +3,9 @@ import type { Sums } from '../../protocol/mod.ts';
 import type { EntrySums } from '../state/entry-sums.ts';
 import { type Difference, type SumsComparison, sumBetween } from './sums-comparison.ts';
 
-/** The file `disputed-results`. */
-type Note = Pick<Difference, 'from' | 'to' | 'sum' | 'answeredBy' | 'hasAnswered'>;
+/** The file `disputed-results`. That of 0.6.0 has no subject. */
+type Note = Pick<Difference, 'from' | 'to' | 'sum' | 'answeredBy' | 'hasAnswered'> &
+  Partial<Pick<Difference, 'subject'>>;
 
 /** Whether a member has stopped answering over results that it has never sent, so that a replay may replace them. */
 export function hasUnseenResults(directory: MemberDirectory): boolean {
@@ -60,18 +61,19 @@ export class ResultDispute {
     if (this.#note !== undefined && this.#isSettled(this.#note)) {
       this.#write(undefined);
     } else if (difference !== undefined && (difference.wrong === 'this' || difference.answeredBy !== undefined)) {
-      const { from, to, sum, answeredBy, hasAnswered } = difference;
+      const { subject, from, to, sum, answeredBy, hasAnswered } = difference;
       if (this.#note === undefined || (this.#note.answeredBy === undefined && answeredBy !== undefined)) {
-        this.#write({ from, to, sum, answeredBy, hasAnswered });
+        this.#write({ subject, from, to, sum, answeredBy, hasAnswered });
       }
     }
   }
 
-  #isSettled({ from, to, sum, answeredBy }: Note): boolean {
+  #isSettled({ subject = 'results', from, to, sum, answeredBy }: Note): boolean {
     this.#start ??= this.#sums.at(from);
-    const own = sumBetween('results', this.#start, this.#sums.at(to));
-    const agreeing = this.#comparison.majorityAgreeingOn(from, to);
-    return (own ?? sum) !== sum || agreeing?.includes(answeredBy ?? agreeing[0]!) === true;
+    const end = this.#sums.at(to);
+    const isOther = this.#start !== undefined && end !== undefined && sumBetween(subject, this.#start, end) !== sum;
+    const agreeing = this.#comparison.majorityAgreeingOn(subject, from, to);
+    return isOther || agreeing?.includes(answeredBy ?? agreeing[0]!) === true;
   }
 
   #write(note: Note | undefined): void {

@@ -11,7 +11,7 @@ const LATEST_REPORTED: number = 4;
 /** Each round of reports makes the range of a difference this many times shorter. */
 const NARROWING: number = 16;
 
-export type Subject = 'log' | 'results';
+export type Subject = 'log' | 'replies' | 'results';
 
 /** The first range of the log in which another member differs from this one. */
 export interface Difference {
@@ -43,7 +43,7 @@ export interface Difference {
  * Services see only committed entries, so a difference is never a matter of timing, and a lost report only delays the verdict.
  */
 export class SumsComparison {
-  /** As of the last `poll`. A difference of the logs hides one of the results. */
+  /** As of the last `poll`. A difference of the logs hides one of the replies, and that hides one of all results. */
   difference: Difference | undefined;
   readonly #sums: EntrySums;
   /** By position, in the order of their last use. */
@@ -83,7 +83,7 @@ export class SumsComparison {
     if (!(this.#hasUpdates && (isDue || isNarrowing)) && nowNs - this.#sentNs < REPEAT_NS) {
       return undefined;
     }
-    this.difference = this.#find('log') ?? this.#find('results');
+    this.difference = this.#find('log') ?? this.#find('replies') ?? this.#find('results');
     const { from: askFrom = 0, to: askTo = 0 } = this.difference ?? {};
     const sums = this.#toReport([{ askFrom, askTo }, ...this.#others]);
     this.#hasUpdates = false;
@@ -92,13 +92,13 @@ export class SumsComparison {
   }
 
   /** Returns the other members whose results in a range are known to equal those of this one, if they are a majority with it. */
-  majorityAgreeingOn(from: number, to: number): number[] | undefined {
+  majorityAgreeingOn(subject: Subject, from: number, to: number): number[] | undefined {
     const agreeing = this.#others.filter(({ sums }) => {
       const shared = sums.filter(({ position }) => this.#at(position) !== undefined);
       const start = shared.findLast(({ position }) => position <= from);
       const end = shared.find(({ position }) => position >= to);
-      const sum = sumBetween('results', start, end);
-      return sum !== undefined && sum === sumBetween('results', this.#at(start!.position), this.#at(end!.position));
+      const sum = sumBetween(subject, start, end);
+      return sum !== undefined && sum === sumBetween(subject, this.#at(start!.position), this.#at(end!.position));
     });
     const isMajority = agreeing.length > 0 && 2 * (agreeing.length + 1) > this.#memberCount;
     return isMajority ? agreeing.map(({ memberId }) => memberId) : undefined;
@@ -207,6 +207,7 @@ export class SumsComparison {
 
 /** Returns undefined if the sum is unknown. */
 export function sumBetween(subject: Subject, start: Sums | undefined, end: Sums | undefined): number | undefined {
-  const isKnown = start !== undefined && end !== undefined && (subject === 'log' || start.gaps === end.gaps);
+  const gaps = subject === 'replies' ? 'replyGaps' : 'gaps';
+  const isKnown = start !== undefined && end !== undefined && (subject === 'log' || start[gaps] === end[gaps]);
   return isKnown ? (end[subject] - start[subject]) | 0 : undefined;
 }

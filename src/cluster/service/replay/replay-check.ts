@@ -13,6 +13,10 @@ export const OVERRIDE_VARIABLE = 'AERON_ACCEPT_CHANGED_REPLAY';
 const RECORDS_PER_SEGMENT = 64 * 1024;
 /** Only the comparison of members includes errors: the journals of earlier versions lack them. */
 const THROWN: number = 0x7468_726f;
+/** The low half of a record whose high half covers only the reply to the sender. */
+const PARTIAL: number = 0x7061;
+/** Members of 0.6.0 report results that depend on the role. As another program, they and this one only warn about each other. */
+const COMPARISON_FORMAT: number = 2;
 
 export interface ReplayCheckOptions {
   /** Identifies the code of the service. */
@@ -33,6 +37,8 @@ interface Note {
   readonly code: string;
   /** Set while the journal may have records that are not on the disk. */
   readonly bootId?: string | undefined;
+  /** Records before this position, or all without it, are of 0.6.0 or earlier, and may depend on the role. */
+  readonly exactFrom?: number | undefined;
 }
 
 /**
@@ -83,7 +89,7 @@ export class ReplayCheck {
     this.#cluster = cluster;
     this.#sums = cluster.compareResults === 'off' ? undefined : cluster.sums;
     if (this.#sums !== undefined) {
-      this.#sums.program = program;
+      this.#sums.program = mix(program, COMPARISON_FORMAT);
     }
     this.#code = code;
     this.#accepted = (accepted ?? environment.get(OVERRIDE_VARIABLE))?.trim();
@@ -98,7 +104,7 @@ export class ReplayCheck {
     this.#journal = new DigestJournal(files, this.#directory.path('results'), neededFrom, RECORDS_PER_SEGMENT);
     this.#bootId = processes.bootId;
     this.#startMs = clock.epochTimeMs();
-    this.#note = readNote(this.#directory) ?? { code };
+    this.#note = readNote(this.#directory) ?? { code, exactFrom: 0 };
     this.#mayHaveLostRecords = (this.#note.bootId ?? this.#bootId) !== this.#bootId;
   }
 
@@ -113,12 +119,13 @@ export class ReplayCheck {
 
   /** @throws AgentTerminationError if the member must not serve, or cannot write its journal */
   afterEntry(callback: string, hasThrown: boolean = false): void {
-    const { hasRefusal } = this.results;
+    const reply = this.results.senderReply();
     const hash = this.results.take();
     const { isSilenced, logPosition, role, time } = this.#cluster;
     this.#sums?.addResults(
-      hasRefusal || hash === UNKNOWN_RESULTS ? undefined : hasThrown ? mix(hash, THROWN) : hash,
+      hash === UNKNOWN_RESULTS ? undefined : hasThrown ? mix(hash, THROWN) : hash,
       role === ClusterRole.LEADER && !isSilenced,
+      reply === UNKNOWN_RESULTS ? undefined : reply,
     );
     if (time !== this.#time) {
       this.#time = time;
@@ -126,9 +133,9 @@ export class ReplayCheck {
     }
     try {
       if (!this.#isLive) {
-        unguarded(() => this.#catchUp(callback, hash));
+        unguarded(() => this.#catchUp(callback, hash, reply));
       } else if (!this.#isFinished || role === ClusterRole.LEADER) {
-        this.#journal.write(logPosition, this.#timeMs, hash);
+        this.#journal.write(logPosition, this.#timeMs, recordOf(hash, reply));
       }
     } catch (cause) {
       throw cause instanceof AgentTerminationError
@@ -171,11 +178,11 @@ export class ReplayCheck {
     this.#journal.close();
     if (this.#isNoted) {
       this.#journal.syncAll();
-      this.#write({ code: this.#code });
+      this.#write({ code: this.#code, exactFrom: this.#note.exactFrom });
     }
   }
 
-  #catchUp(callback: string, hash: number): void {
+  #catchUp(callback: string, hash: number, reply: number): void {
     const { logPosition, role } = this.#cluster;
     const timeMs = this.#timeMs;
     const isChanged = this.#note.code !== this.#code;
@@ -188,7 +195,7 @@ export class ReplayCheck {
     }
     const recorded = this.#recorded(timeMs);
     if (typeof recorded === 'number') {
-      if (recorded !== hash && recorded !== UNKNOWN_RESULTS) {
+      if (contradicts(recorded, hash, reply)) {
         this.#onDifference(`${entry()} gives other replies, timers or service messages than before`, isChanged);
       }
       if (!this.#isAtEnd) {
@@ -211,10 +218,10 @@ export class ReplayCheck {
       if (this.#acceptedAt !== undefined) {
         this.#journal.truncate(this.#acceptedAt);
       }
-      this.#write({ code: this.#code, bootId: this.#bootId });
+      this.#write({ code: this.#code, bootId: this.#bootId, exactFrom: this.#note.exactFrom ?? logPosition });
       this.#isNoted = true;
     }
-    this.#journal.write(logPosition, timeMs, hash);
+    this.#journal.write(logPosition, timeMs, recordOf(hash, reply));
   }
 
   #onDifference(what: string, isChanged: boolean): void {
@@ -222,7 +229,10 @@ export class ReplayCheck {
       this.#refuseUnlessAccepted(what);
     } else if (this.#isOverruled) {
       this.#forgetFrom(this.#cluster.logPosition);
-    } else if (this.#cluster.compareResults === 'enforce') {
+    } else if (
+      this.#cluster.compareResults === 'enforce' &&
+      this.#cluster.logPosition >= (this.#note.exactFrom ?? Infinity)
+    ) {
       this.#refuseOtherSettings(what);
     } else if (!this.#hasWarned) {
       this.#hasWarned = true;
@@ -316,6 +326,15 @@ export class ReplayCheck {
     this.#directory.replace('replay-results', JSON.stringify(note));
     this.#note = note;
   }
+}
+
+function recordOf(hash: number, reply: number): number {
+  return hash !== UNKNOWN_RESULTS || reply === UNKNOWN_RESULTS ? hash : (reply & ~0xffff) | PARTIAL;
+}
+
+function contradicts(recorded: number, hash: number, reply: number): boolean {
+  const own = (recorded & 0xffff) === PARTIAL ? recordOf(UNKNOWN_RESULTS, reply) : hash;
+  return recorded !== hash && recorded !== own && recorded !== UNKNOWN_RESULTS && own !== UNKNOWN_RESULTS;
 }
 
 /** A damaged note counts as one of other code. */

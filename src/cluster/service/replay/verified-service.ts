@@ -44,6 +44,7 @@ export function verifiedService(service: ClusteredService, options: ReplayCheckO
     // Does what `apply` does, without allocating a closure.
     onSessionMessage(session, timestamp, buffer, offset, length, header) {
       let result: ReturnType<ClusteredService['onSessionMessage']>;
+      check.results.senderId = session && session.id | 0;
       try {
         result = service.onSessionMessage(session, timestamp, buffer, offset, length, header);
       } catch (error) {
@@ -53,7 +54,13 @@ export function verifiedService(service: ClusteredService, options: ReplayCheckO
       return result;
     },
     onSessionOpen: (...given) => apply('onSessionOpen', () => service.onSessionOpen?.(...given)),
-    onSessionClose: (...given) => apply('onSessionClose', () => service.onSessionClose?.(...given)),
+    onSessionClose(session, ...given) {
+      try {
+        return apply('onSessionClose', () => service.onSessionClose?.(session, ...given));
+      } finally {
+        check.results.onClosed(session.id | 0);
+      }
+    },
     onTimerEvent: (...given) => apply('onTimerEvent', () => service.onTimerEvent?.(...given)),
     onNewLeadershipTermEvent(term) {
       check.results.ignoresLogBytes = true;

@@ -59,7 +59,8 @@ export class ContainerClientSession implements ClientSession {
   readonly responseStreamId: number;
   readonly responseChannel: string;
   readonly encodedPrincipal: Uint8Array;
-  isClosing = false;
+  /** `isClosing` for the container, whose reads do not affect the results. */
+  isCloseRequested: boolean = false;
   private readonly idLow: number;
   private readonly idHigh: number;
   private readonly cluster: SessionCluster;
@@ -74,6 +75,14 @@ export class ContainerClientSession implements ClientSession {
     this.idLow = parameters.id | 0;
     this.idHigh = Math.floor(parameters.id / TWO_32);
     this.cluster = cluster;
+  }
+
+  /** Members disagree on it: only the leader closes slow clients, and neither a snapshot nor a new leader keeps it. */
+  get isClosing(): boolean {
+    if (this.isCloseRequested) {
+      this.cluster.results?.onLocalFact(this.idLow);
+    }
+    return this.isCloseRequested;
   }
 
   close(): void {
@@ -123,8 +132,10 @@ export class ContainerClientSession implements ClientSession {
     cluster.checkForValidInvocation();
     checkClaimLength(length);
     cluster.results?.settleClaim();
-    const position = this.noted(this.claim(length, bufferClaim));
-    cluster.results?.onReplyClaim(this.idLow, position > 0 ? bufferClaim : undefined);
+    const position = this.noted(this.claim(length, bufferClaim), length);
+    if (position > 0) {
+      cluster.results?.onReplyClaim(this.idLow, bufferClaim);
+    }
     return position;
   }
 
@@ -133,9 +144,10 @@ export class ContainerClientSession implements ClientSession {
   }
 
   /** @param result undefined without a publication */
-  private noted(result: number = Publication.NOT_CONNECTED): number {
-    if (result < 0 && this.cluster.results !== undefined) {
-      this.cluster.results.hasRefusal = true;
+  private noted(result: number = Publication.NOT_CONNECTED, claimLength?: number): number {
+    const { results, sessions } = this.cluster;
+    if (results !== undefined && !sessions.replies.isQueueing) {
+      results.onOutcome(this.idLow, result > 0, claimLength);
     }
     return result;
   }

@@ -5,7 +5,7 @@ import { SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 
 /** The hash of an entry without results. */
 export const NO_RESULTS = 0;
-/** The hash of an entry whose results cannot be compared: the leader had no room for a claim, so it never saw the reply. */
+/** The hash of results that cannot be compared, because they may depend on the role. */
 export const UNKNOWN_RESULTS = 1;
 
 const bigints = new BigInt64Array(2);
@@ -19,6 +19,15 @@ export function mix(hash: number, word: number): number {
 /**
  * Hashes what a service does for one log entry: its replies, its timers and its messages to the log. The hash is the same on a
  * leader and in a replay, however often an offer was retried, and whether it was an offer, a vector or a claim.
+ *
+ * A refused reply and `isClosing` show on some members only. A correct service may react to them in the same entry, or in later
+ * ones: it stops a list, skips a slow client, keeps a backlog, or sets a timer to try again. So what can be compared is:
+ *
+ *     in an entry that has seen either                           ─▶ nothing
+ *     until that session has closed, and one more reply is sent  ─▶ the last reply to the sender, unless that is such a session
+ *     otherwise                                                  ─▶ that reply, and all results
+ *
+ * A reply that is retried until it is sent affects only its own entry.
  */
 export class EntryResults {
   /**
@@ -26,14 +35,20 @@ export class EntryResults {
    * version, and only those of the leader reach the log.
    */
   ignoresLogBytes = false;
-  /** Whether a reply of this entry was refused. The service may then have left out others, which followers do not. */
-  hasRefusal: boolean = false;
+  /** The low word of the id of the session that has caused this entry. */
+  senderId: number | undefined;
+  /** The open sessions that the service may treat in another way than on other members. */
+  readonly #affected: Set<number> = new Set();
+  #mayDiffer: boolean = false;
+  #isUnknown: boolean = false;
+  /** The last attempt to reply, if it was refused: its session, and its hash or claimed length. */
+  #refusedId: number | undefined;
+  #refusedAttempt: number = 0;
+  #senderReply: number = NO_RESULTS;
   #replies = NO_RESULTS;
   #lastReply = NO_RESULTS;
   #timers = NO_RESULTS;
   #messages = NO_RESULTS;
-  #isUnknown = false;
-  #refusedClaimId: number | undefined;
   /** The service fills a claim after it has got it, so that is hashed before the next result. */
   #claimed: AtomicBuffer | undefined;
   #claimId: number | undefined;
@@ -51,10 +66,34 @@ export class EntryResults {
     this.#isUnknown = true;
   }
 
+  /** Called when the service has learned something about a session that other members may not. */
+  onLocalFact(sessionId: number): void {
+    this.#affected.add(sessionId);
+    this.#isUnknown = this.#mayDiffer = true;
+  }
+
+  /** Called after `onReply` or `onVector`, or with the length of a claim, if the service learns the outcome. */
+  onOutcome(sessionId: number, isSent: boolean, attempt: number = this.#lastReply): void {
+    if (this.#refusedId !== undefined && (this.#refusedId !== sessionId || this.#refusedAttempt !== attempt)) {
+      this.onLocalFact(this.#refusedId);
+    }
+    this.#refusedId = isSent ? undefined : sessionId;
+    this.#refusedAttempt = attempt;
+    this.#isUnknown ||= !isSent;
+  }
+
+  /** Called after the entry that closes a session. */
+  onClosed(sessionId: number): void {
+    this.#affected.delete(sessionId);
+  }
+
   /** Called for each attempt to reply. */
   onReply(sessionId: number, buffer: AtomicBuffer, offset: number, length: number): void {
     this.settleClaim();
     const reply = hashOf(sessionId, buffer, offset, length);
+    if (sessionId === this.senderId) {
+      this.#senderReply = reply;
+    }
     // Only the leader retries.
     if (reply !== this.#lastReply) {
       this.#lastReply = reply;
@@ -76,14 +115,9 @@ export class EntryResults {
     this.#add(sessionId, joined, 0, offset);
   }
 
-  /** @param claim undefined if there was no room for a reply */
-  onReplyClaim(sessionId: number, claim: BufferClaim | undefined): void {
-    this.#isUnknown ||= this.#refusedClaimId !== undefined && this.#refusedClaimId !== sessionId;
-    this.#refusedClaimId = claim === undefined ? sessionId : undefined;
-    if (claim !== undefined) {
-      this.onLogClaim(claim);
-      this.#claimId = sessionId;
-    }
+  onReplyClaim(sessionId: number, claim: BufferClaim): void {
+    this.onLogClaim(claim);
+    this.#claimId = sessionId;
   }
 
   onLogClaim({ buffer, offset, length }: BufferClaim): void {
@@ -114,14 +148,27 @@ export class EntryResults {
     this.#timers = mix(mix(mix(mix(this.#timers + 1, words[0]!), words[1]!), words[2]!), words[3]!);
   }
 
+  /** Returns the hash of the last reply to the sender. Call it before `take`. */
+  senderReply(): number {
+    this.settleClaim();
+    const { senderId } = this;
+    const isUnknown = senderId !== undefined && (this.#isUnknown || (this.#mayDiffer && this.#affected.has(senderId)));
+    return isUnknown ? UNKNOWN_RESULTS : this.#senderReply;
+  }
+
   /** Returns the hash of the entry, and begins the next one. */
   take(): number {
     this.settleClaim();
-    const isUnknown = this.#isUnknown || this.#refusedClaimId !== undefined;
+    if (this.#refusedId !== undefined) {
+      this.onLocalFact(this.#refusedId);
+    }
+    const isUnknown = this.#isUnknown || this.#mayDiffer;
+    this.#mayDiffer &&= this.#affected.size > 0 || this.#isUnknown || this.#replies === NO_RESULTS;
     const hash = mix(mix(this.#replies, this.#timers), this.#messages);
     this.#replies = this.#lastReply = this.#timers = this.#messages = NO_RESULTS;
-    this.#isUnknown = this.ignoresLogBytes = this.hasRefusal = false;
-    this.#refusedClaimId = undefined;
+    this.#senderReply = NO_RESULTS;
+    this.ignoresLogBytes = this.#isUnknown = false;
+    this.senderId = this.#refusedId = undefined;
     return isUnknown ? UNKNOWN_RESULTS : hash;
   }
 

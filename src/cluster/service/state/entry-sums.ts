@@ -6,7 +6,7 @@ export type ResultComparison = 'enforce' | 'warn' | 'off';
 
 /** Enough for the time in which members narrow a difference down, at 100,000 entries a second. */
 const RECENT_ENTRIES: number = 64 * 1024;
-const WORDS_PER_ENTRY: number = 4;
+const WORDS_PER_ENTRY: number = 6;
 const MAX_ANCHORS: number = 4;
 
 /**
@@ -27,19 +27,22 @@ export class EntrySums {
   #results: number = 0;
   #gaps: number = 0;
   #answers: number = 0;
+  #replies: number = 0;
+  #replyGaps: number = 0;
   #hasResults: boolean = false;
   #isAtSnapshot: boolean = false;
 
   start(position: number): void {
     this.position = position;
-    this.anchors.push({ position, log: 0, results: 0, gaps: 0, answers: 0 });
+    this.anchors.push({ position, log: 0, results: 0, gaps: 0, answers: 0, replies: 0, replyGaps: 0 });
   }
 
   /**
    * Adds the results of the current entry. Without any call, all results count as unknown.
    * @param hash undefined if they cannot be compared
+   * @param reply the hash of the reply to its sender, likewise
    */
-  addResults(hash: number | undefined, isAnswered: boolean): void {
+  addResults(hash: number | undefined, isAnswered: boolean, reply?: number): void {
     this.#hasResults = true;
     if (isAnswered) {
       this.#answers = (this.#answers + 1) | 0;
@@ -48,6 +51,11 @@ export class EntrySums {
       this.#gaps = (this.#gaps + 1) | 0;
     } else if (hash !== NO_RESULTS) {
       this.#results = (this.#results + placed(hash, this.position)) | 0;
+    }
+    if (reply === undefined) {
+      this.#replyGaps = (this.#replyGaps + 1) | 0;
+    } else if (reply !== NO_RESULTS) {
+      this.#replies = (this.#replies + placed(reply, this.position)) | 0;
     }
   }
 
@@ -61,6 +69,7 @@ export class EntrySums {
     this.position = position;
     this.#log = (this.#log + placed(hash, position)) | 0;
     if (!this.#hasResults) {
+      this.#replyGaps = (this.#replyGaps + 1) | 0;
       this.#gaps = (this.#gaps + 1) | 0;
     }
     const slot = this.#count++ % RECENT_ENTRIES;
@@ -70,6 +79,8 @@ export class EntrySums {
     words[slot * WORDS_PER_ENTRY + 1] = this.#results;
     words[slot * WORDS_PER_ENTRY + 2] = this.#gaps;
     words[slot * WORDS_PER_ENTRY + 3] = this.#answers;
+    words[slot * WORDS_PER_ENTRY + 4] = this.#replies;
+    words[slot * WORDS_PER_ENTRY + 5] = this.#replyGaps;
     if (this.#isAtSnapshot) {
       this.#isAtSnapshot = false;
       this.anchors.push(this.#sumsOf(this.#count - 1));
@@ -110,8 +121,16 @@ export class EntrySums {
 
   #sumsOf(index: number): Sums {
     const slot = index % RECENT_ENTRIES;
-    const [log, results, gaps, answers] = this.#words.subarray(slot * WORDS_PER_ENTRY);
-    return { position: this.#positions[slot]!, log: log!, results: results!, gaps: gaps!, answers: answers! };
+    const [log, results, gaps, answers, replies, replyGaps] = this.#words.subarray(slot * WORDS_PER_ENTRY);
+    return {
+      position: this.#positions[slot]!,
+      log: log!,
+      results: results!,
+      gaps: gaps!,
+      answers: answers!,
+      replies: replies!,
+      replyGaps: replyGaps!,
+    };
   }
 }
 

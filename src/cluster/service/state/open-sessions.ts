@@ -69,7 +69,7 @@ export class OpenSessions {
 
   resetClosing(): void {
     for (const session of this.list) {
-      session.isClosing = false;
+      session.isCloseRequested = false;
     }
   }
 

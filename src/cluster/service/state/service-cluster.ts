@@ -139,15 +139,20 @@ export class ServiceCluster implements Cluster {
     if (session === undefined) {
       throw new AeronError('UNKNOWN_SESSION', `unknown clusterSessionId: ${clusterSessionId}`);
     }
-    session.isClosing ||= session.closeAfterReplies(() => this.consensusModuleProxy.closeSession(clusterSessionId));
-    for (let attempt = 0; attempt < CLOSE_SESSION_ATTEMPTS && !session.isClosing; attempt++) {
+    session.isCloseRequested ||= session.closeAfterReplies(() =>
+      this.consensusModuleProxy.closeSession(clusterSessionId),
+    );
+    for (let attempt = 0; attempt < CLOSE_SESSION_ATTEMPTS && !session.isCloseRequested; attempt++) {
       if (this.consensusModuleProxy.closeSession(clusterSessionId)) {
-        session.isClosing = true;
+        session.isCloseRequested = true;
       } else {
         this.idleStrategy.idle(0);
       }
     }
-    return session.isClosing;
+    if (!session.isCloseRequested) {
+      this.results?.onLocalFact(clusterSessionId | 0);
+    }
+    return session.isCloseRequested;
   }
 
   scheduleTimer(correlationId: bigint, deadline: bigint): boolean {

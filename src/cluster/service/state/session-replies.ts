@@ -52,6 +52,11 @@ export class SessionReplies {
     return this.#queues.size + this.#closes.size === 0;
   }
 
+  /** Whether the current offer is one of `offerOrQueue`, whose outcome `sendReply` hides from the service. */
+  get isQueueing(): boolean {
+    return this.#limit > 0;
+  }
+
   /** See `queueReply`. It goes through `session.offer`, where replies are hashed, and where tests record them. */
   offerOrQueue(
     session: ClientSession,
@@ -111,7 +116,7 @@ export class SessionReplies {
    * @throws the error within `offerOrQueue`, whose callers handle it
    */
   onFailure(error: unknown): void {
-    if (this.#limit > 0) {
+    if (this.isQueueing) {
       throw error;
     }
     this.#failure ??= error;
