@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
 import { drawClusterScenario } from '../../src/simulation/cluster/draw-cluster-scenario.ts';
+import { type FeedScenario, REACTIONS } from '../../src/simulation/cluster/scenario.ts';
 import { findSuite } from '../../src/simulation/internal.ts';
 import { itPassesSeeds, passes } from './suite-seeds.ts';
 
@@ -70,5 +71,45 @@ describe('simulated clusters', () => {
     run.play();
     const story = run.story.lines.map(({ text }) => text).join('\n');
     assert.match(story, /newState=SUSPENDED.*is killed.*leads term 1.*oldState=SUSPENDED newState=ACTIVE/s);
+  });
+});
+
+describe('simulated clusters that enforce equal results beside slow clients', () => {
+  const feed: FeedScenario = {
+    reactions: REACTIONS,
+    way: 'offer',
+    checksIsClosing: true,
+    closesAfter: undefined,
+    answersFirst: false,
+    listLength: 4,
+    messageLength: 5000,
+    slowClients: Array(3).fill({ intervalNs: 3e8, readsNs: 1e9, stallsNs: 2e9 }),
+    hasUpgrade: true,
+  };
+  const scenario = {
+    ...drawClusterScenario(6),
+    leftOut: undefined,
+    slowness: undefined,
+    silenceNs: 0,
+    lastWork: undefined,
+  };
+
+  it('raise no false alarm in a crash, a restore and a rolling upgrade', () => {
+    const faults = [
+      { kind: 'crash', atNs: 4e9, member: 'leader', afterOperations: 0, restartAfterNs: 1e8 },
+      { kind: 'restore', atNs: 9e9, restartAfterNs: 1e8 },
+    ] as const;
+    const run = new ClusterRun(
+      { ...scenario, feed, faults, faultsNs: 10e9, fileSyncLevel: 1, removesMarkFiles: true },
+      {},
+    );
+    run.play();
+    assert.match(run.story.lines.map(({ text }) => text).join('\n'), /crashes.*is restored from.*is upgraded/s);
+    assert([...run.story.visits.keys()].filter((what) => what.startsWith('feed')).length >= 3);
+  });
+
+  it('find a member that stores other values', () => {
+    const run = new ClusterRun({ ...scenario, feed: { ...feed, oddMember: 1 }, faults: [] }, {});
+    assert.throws(() => run.play(), /this member differs from .* in its replies/);
   });
 });

@@ -16,6 +16,7 @@ import { OperatedMember, USUAL_CAPACITY } from './operated-member.ts';
 import { Overload } from './overload.ts';
 import { checkRegisterHistory } from './register-model.ts';
 import type { ClusterScenario, Edge } from './scenario.ts';
+import { SlowClient } from './slow-client.ts';
 import { slowDown } from './slowness.ts';
 
 const CHECK_INTERVAL_NS = 20 * MILLISECOND_NS;
@@ -152,6 +153,7 @@ export class ClusterRun implements ClusterStage {
     for (const client of this.clients) {
       client.start();
     }
+    const slowClients = this.scenario.feed?.slowClients.map((each, i) => new SlowClient(this, i, each)) ?? [];
     this.#script.begin();
     if (this.scenario.faults.length > 0) {
       this.#overload?.setBulkJobs(true);
@@ -164,6 +166,10 @@ export class ClusterRun implements ClusterStage {
     }
     this.#becomeCalm();
     this.#awaitProgress();
+    this.#upgrade();
+    for (const client of slowClients) {
+      client.end();
+    }
     this.#failOverSlowly();
     this.#sufferGrayFailures();
     this.#overload?.play();
@@ -214,6 +220,26 @@ export class ClusterRun implements ClusterStage {
       this.fail(`the cluster does not answer ${unanswered()!.scenario.name} ${when}`);
     }
     this.story.tell('the cluster answers again');
+  }
+
+  /** Restarts one member after the other with changed code, which must reproduce the recorded results. */
+  #upgrade(): void {
+    if (this.scenario.feed?.hasUpgrade !== true) {
+      return;
+    }
+    this.story.visit('fault: upgrade');
+    for (const member of this.members) {
+      this.#awaitLeaderOf(this.members, 'during a rolling upgrade');
+      this.#awaitAnswers('during a rolling upgrade');
+      const { endPosition } = this.journals[0]!;
+      this.#runUntil(() => member.logPosition > endPosition, RECOVERY_NS);
+      this.story.tell(`${member.scenario.name} is upgraded`);
+      member.version++;
+      member.stopSoon(0);
+      this.#runUntil(() => false, 2 * CHECK_INTERVAL_NS);
+    }
+    this.#awaitLeaderOf(this.members, 'after a rolling upgrade');
+    this.#awaitAnswers('after a rolling upgrade');
   }
 
   /** Checks that distant members, and those with slow disks, replace a dead leader. */

@@ -1,13 +1,18 @@
 import { SECOND_NS } from '../../agrona/internal.ts';
 import { ElectionState } from '../../cluster/protocol/mod.ts';
+import { Draw } from '../draw.ts';
 import { newSuite, type Suite, withoutOne } from '../suite.ts';
 import { ClusterRun } from './cluster-run.ts';
 import { describeClusterScenario } from './describe-cluster-scenario.ts';
 import { KINDS } from './draw-cluster-faults.ts';
 import { drawClusterScenario } from './draw-cluster-scenario.ts';
+import { withFeed } from './feed.ts';
 import { VISITED_EVENTS } from './member-events.ts';
 import { COPIED_SNAPSHOT } from './operated-member.ts';
-import { type ClusterFault, type ClusterScenario, REQUEST_KINDS } from './scenario.ts';
+import { type ClusterFault, type ClusterScenario, REACTIONS, REQUEST_KINDS } from './scenario.ts';
+
+/** Lower seeds are kept as regression tests, which another load would lead past their faults. */
+const FIRST_FEED_SEED: number = 1_000_000;
 
 /** All kinds of faults, including named variants. */
 const FAULTS = new Set<ClusterFault['kind']>([
@@ -33,13 +38,16 @@ export const clusterSuite: Suite = newSuite({
   visitable: [
     ...[...FAULTS].map((kind) => `fault: ${kind}`),
     'fault: slowness',
+    'fault: upgrade',
+    ...[...REACTIONS, 'isClosing'].map((reaction) => `feed: ${reaction}`),
     ...REQUESTS.map((kind) => `request: ${kind}`),
     ...['COMMIT', ...STATES].map((edge) => `edge: ${edge}`),
     ...STATES.map((state) => `election: ${state}`),
     ...VISITED_EVENTS.map((event) => `event: ${event}`),
     COPIED_SNAPSHOT,
   ],
-  draw: drawClusterScenario,
+  draw: (seed) =>
+    seed < FIRST_FEED_SEED ? drawClusterScenario(seed) : withFeed(Draw.seeded(seed, 'feed'), drawClusterScenario(seed)),
   describe: describeClusterScenario,
   newRun: (scenario, options) => new ClusterRun(scenario, options),
   simpler,
@@ -64,6 +72,7 @@ function simpler(scenario: ClusterScenario): ClusterScenario[] {
     ...(leftOut === undefined ? [] : [{ ...scenario, leftOut: undefined }]),
     ...(scenario.slowness === undefined ? [] : [{ ...scenario, slowness: undefined }]),
     ...(scenario.lastWork === undefined ? [] : [{ ...scenario, lastWork: undefined }]),
+    ...(scenario.feed === undefined ? [] : [{ ...scenario, feed: undefined }]),
     ...(longQuestions === 0 ? [] : [{ ...scenario, longQuestions: 0 }]),
     ...REQUEST_KINDS.filter((kind) => requests[kind] > 0).map((kind) => ({
       ...scenario,

@@ -32,6 +32,7 @@ export function describeClusterScenario(scenario: ClusterScenario): string[] {
         `election timeout ${time(timeouts.electionTimeoutNs)}, canvass ${time(timeouts.startupCanvassTimeoutNs)}`,
     ...scenario.members.map(member),
     ...scenario.clients.map(({ name, thinkNs }) => `client ${name} thinks for ${time(thinkNs)}`),
+    ...(scenario.feed === undefined ? [] : [`results are enforced, with a feed: ${JSON.stringify(scenario.feed)}`]),
     ...scenario.faults.map((fault) => `${when(fault)}: ${describeClusterFault(fault)}`),
     ...(scenario.leftOut === undefined ? [] : [`afterwards ${describeLeftOut(scenario.leftOut)}`]),
     ...(scenario.slowness === undefined ? [] : [`then ${describeSlowness(scenario.slowness)}`]),

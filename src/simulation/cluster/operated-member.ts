@@ -1,12 +1,14 @@
 import { AeronError, formatError, SECOND_NS } from '../../agrona/internal.ts';
 import type { Change, ChangeAnswer } from '../../cluster/consensus/mod.ts';
 import { ElectionState } from '../../cluster/protocol/mod.ts';
+import { type ClusteredService, verifiedService } from '../../cluster/service/mod.ts';
 import type { DiskFaults, SimulatedHost } from '../../platform/simulated/mod.ts';
 import type { ClusterSettings } from '../member-components.ts';
 import { SimulatedMember } from '../simulated-member.ts';
 import type { ClusterStage } from './cluster-stage.ts';
 import { copyMember } from './copy-member.ts';
 import { Durability } from './durability.ts';
+import { Feed } from './feed.ts';
 import type { LogJournal } from './log-journal.ts';
 import { MEMBER_EVENTS } from './member-events.ts';
 import { RegisterService, type ServiceObserver } from './register-service.ts';
@@ -18,12 +20,16 @@ export const USUAL_CAPACITY = 64 * 1024 ** 3;
 const RETRY_NS = SECOND_NS;
 /** Errors that keep a successor from starting until its predecessor has timed out. */
 const NOT_YET = ['ACTIVE_MARK_FILE', 'ACTIVE_DRIVER', 'ACTIVE_MODULE', 'ACTIVE_ARCHIVE'];
+const FALSE_ALARM: RegExp =
+  /this member differs from|has stopped answering|ANSWERS_CHANGED|with unchanged code|refuses to serve|have committed different logs|gets no vote|has damaged files; it copies/;
 
 /** A member of a simulated cluster, and the operator who restarts it. */
 export class OperatedMember {
   readonly scenario: MemberScenario;
   /** Whether it has caught up with the cluster since it last had empty or foreign directories. */
   hasData = false;
+  /** The version of the code with which it starts. All give the same results. */
+  version: number = 1;
   readonly #stage: ClusterStage;
   readonly #member: SimulatedMember;
   #services: readonly RegisterService[] = [];
@@ -53,9 +59,7 @@ export class OperatedMember {
     const onError = (component: string, error: unknown) => {
       const line = inALine(error);
       stage.story.tell(`${name} ${component}: ${line}`);
-      if (
-        /this member differs from|have committed different logs|gets no vote|has damaged files; it copies/.test(line)
-      ) {
+      if (FALSE_ALARM.test(line)) {
         this.#failIf(`raises a false alarm: ${line}`);
       }
       if (line.includes('has copied the latest snapshot')) {
@@ -191,7 +195,7 @@ export class OperatedMember {
       if (this.#stage.scenario.removesMarkFiles) {
         this.#member.removeMarkFiles();
       }
-      if (this.#member.start(services)) {
+      if (this.#member.start(services.map((service, id) => (id === 0 ? this.#withFeed(service) : service)))) {
         this.#services = services;
         story.tell(`${this.scenario.name} runs`);
       }
@@ -333,6 +337,15 @@ export class OperatedMember {
 
   describe(): string {
     return `${this.scenario.name}: ${this.#member.describe()}, service at ${this.logPosition}`;
+  }
+
+  #withFeed(service: RegisterService): ClusteredService {
+    const { scenario, story } = this.#stage;
+    if (scenario.feed === undefined) {
+      return service;
+    }
+    service.feed = new Feed(scenario.feed, (what) => story.visit(what));
+    return verifiedService(service, { code: `v${this.version}`, program: this.version, compareResults: 'enforce' });
   }
 
   #failIf(problem: string | undefined): void {

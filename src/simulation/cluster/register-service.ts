@@ -8,6 +8,7 @@ import {
   type NewLeadershipTerm,
 } from '../../cluster/mod.ts';
 import { extendDigest } from './digest.ts';
+import type { Feed } from './feed.ts';
 import { applyToRegister, EMPTY, type RegisterInput } from './register-model.ts';
 
 const CHUNK_LENGTH = 3000;
@@ -67,6 +68,7 @@ export class RegisterService implements ClusteredService {
   private digest = 0;
   /** The log position of the last snapshot; -1 without one. It is not part of the replicated state. */
   snapshotPosition = -1;
+  feed: Feed | undefined;
   private cluster!: Cluster;
   private idle!: IdleStrategy;
 
@@ -129,7 +131,7 @@ export class RegisterService implements ClusteredService {
         this.idle.idle(0);
       }
     } else {
-      this.answer(session, `${id} ${this.execute(id, kind, words, timestamp)}`);
+      this.answerAndPublish(session, id, this.execute(id, kind, words, timestamp));
       if (kind === 'leave') {
         this.until(() => this.cluster.closeClientSession(session.id));
       }
@@ -185,7 +187,7 @@ export class RegisterService implements ClusteredService {
       default: {
         const input = toInput(kind, words);
         const value = applyToRegister(this.registers.get(input.key) ?? EMPTY, input);
-        this.registers.set(input.key, value);
+        this.registers.set(input.key, this.feed?.scenario.oddMember === this.cluster.memberId ? 'odd' : value);
         return value;
       }
     }
@@ -247,6 +249,16 @@ export class RegisterService implements ClusteredService {
     this.cancelled = new Set(state.cancelled);
     this.messages = new Set(state.messages);
     this.nextTimerId = BigInt(state.nextTimerId);
+  }
+
+  private answerAndPublish(session: ClientSession, id: string, output: string): void {
+    const { cluster, feed } = this;
+    if (feed === undefined || feed.scenario.answersFirst) {
+      this.answer(session, `${id} ${output}`);
+      feed?.publish(cluster, session, id);
+    } else {
+      this.answer(session, `${id} ${output} ${feed.publish(cluster, session, id)}`);
+    }
   }
 
   private answer(session: ClientSession, text: string): void {

@@ -21,6 +21,8 @@ export interface ClusterScenario {
   readonly slowness?: Slowness | undefined;
   /** Failures that begin when the cluster answers again, each on another member. */
   readonly grayFailures?: readonly GrayFailure[];
+  /** With it, the first service sends a feed to slow clients, and members enforce equal results. */
+  readonly feed?: FeedScenario | undefined;
   /** Without it, handlers take no time. */
   readonly overload?: OverloadScenario;
   /** undefined for the default timeouts of a local network, which drivers and clients then also use. */
@@ -76,6 +78,42 @@ export interface ClusterClientScenario {
   /** The pause between an answer and the next request. */
   readonly thinkNs: number;
   readonly bulk?: BulkScenario;
+}
+
+/** What a service does about a client whose message was refused. None of these changes its state. */
+export const REACTIONS = [
+  'close',
+  'stop the list',
+  'retry',
+  'keep a backlog',
+  'skip for a while',
+  'send less',
+] as const;
+
+export interface FeedScenario {
+  /** The service chooses one by the id of the session. */
+  readonly reactions: readonly (typeof REACTIONS)[number][];
+  readonly way: 'offer' | 'vector' | 'claim';
+  /** Whether it leaves out sessions that are closing, and tells the sender how many others remain. */
+  readonly checksIsClosing: boolean;
+  /** Whether it closes sessions on all members, after so many of their messages. */
+  readonly closesAfter: number | undefined;
+  readonly answersFirst: boolean;
+  /** The number and the length of the messages that each request of a slow client causes. */
+  readonly listLength: number;
+  readonly messageLength: number;
+  readonly slowClients: readonly SlowClientScenario[];
+  /** Whether the members are restarted with other code, one by one, after the faults. */
+  readonly hasUpgrade: boolean;
+  /** A planted bug, which the members must find: this one stores other values. */
+  readonly oddMember?: number;
+}
+
+/** A client that keeps sending, and alternates between reading and not reading. */
+export interface SlowClientScenario {
+  readonly intervalNs: number;
+  readonly readsNs: number;
+  readonly stallsNs: number;
 }
 
 export interface BulkScenario {
