@@ -440,8 +440,8 @@ export const COMMANDS: readonly Command[] = [
     summary: 'skips a command or timer that crashes or blocks every member',
     example: 'skip a:9000,b:9000,c:9000 8352.0',
     details:
-      'Copy the command from the log of a member. A member answers on its consensus port when it starts after exiting during the ' +
-      'call, so restart members that are blocked or have no supervisor. Nothing is skipped until all confirm that they have not applied it.',
+      'Copy the command from the log of a member. It interrupts the call on members with a release or the option module. Restart ' +
+      'other members that are blocked, and those that have exited without a supervisor. Nothing is skipped until all confirm that they have not applied it.',
     interrupted: 'Stopped. Run the command again if members keep crashing.',
     run: async (line) => (await import('./cluster/skip.ts')).skip(line),
   }),

@@ -74,3 +74,4 @@ export { acceptCallsWhileBusy, callBusyThread } from '../threads/mod.ts';
 export { loadAuthenticator } from './authenticator-module.ts';
 export { catchupChannelFor, withNetworkDefaults } from './network-defaults.ts';
 export { abandonNode } from './thread/abandon-node.ts';
+export { borrowSocket } from './thread/borrow-socket.ts';

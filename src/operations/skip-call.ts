@@ -71,7 +71,7 @@ export async function skipCall({
       if (missing !== reported) {
         reported = missing;
         onProgress?.(
-          `Waiting for ${missing}. A member with a release or the option module answers when it has interrupted the call: after 30 s, or minutes in a retry. Any member answers when it is killed and restarted. A secured one needs an operator's credentials.`,
+          `Waiting for ${missing}. A member with a release or the option module interrupts the call if its log names this id: within seconds, or minutes with aeron-ts 0.6.0. Any member answers when it is killed and restarted. A secured one needs an operator's credentials.`,
         );
       }
     }

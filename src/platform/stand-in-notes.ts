@@ -1,8 +1,9 @@
 import { SocketAddress } from './socket-address.ts';
 
 /*
- * The memory that a thread and its stand-in share: some words, datagrams, messages, and credentials. Each
- * datagram is followed by the receiver's index (0 for plain text) and the key with which it is sealed.
+ * The memory that a thread and its stand-in share: some words, datagrams, messages, credentials, and the port and
+ * descriptor of each listening socket. Each datagram is followed by the receiver's index (0 for plain text) and the key with which
+ * it is sealed.
  *
  *     datagram   0            4      8       12        16        32      36        40        56       60          128
  *                +------------+------+-------+---------+---------+-------+---------+---------+--------+-----------+
@@ -40,7 +41,10 @@ const MAX_MESSAGES = 32;
 const FIRST_DATAGRAM = HEADER_LENGTH / 4;
 const FIRST_MESSAGE = FIRST_DATAGRAM + MAX_DATAGRAMS * ENTRY_WORDS;
 const CREDENTIALS_OFFSET = HEADER_LENGTH + (MAX_DATAGRAMS + MAX_MESSAGES) * ENTRY_LENGTH;
-const LENGTH = CREDENTIALS_OFFSET + 1024;
+/** The maximum number of listening sockets. Those of a member are among the first. */
+const MAX_LISTENING = 64;
+const FIRST_LISTENING = (CREDENTIALS_OFFSET + 1024) / 4;
+const LENGTH = 4 * (FIRST_LISTENING + 2 * MAX_LISTENING);
 const NO_SOCKET = -1;
 /** How long the thread sleeps at a time while its stand-in reads. */
 const LOCKED_MS = 1;
@@ -160,10 +164,24 @@ export class StandInNotes {
     bytes.set(new Uint8Array(memory.arrayBuffer, memory.byteOffset + offset, length), word * 4 + DATAGRAM_BYTES);
   }
 
-  /** Removes the datagrams of a socket that is about to be closed. */
+  /** Notes a socket with a fixed port, for `lend`. */
+  addListening({ descriptor, localAddress }: Source): void {
+    this.lock();
+    const word = this.listeningWordOf(0);
+    if (word >= 0) {
+      this.words.set([localAddress.port, descriptor], word);
+    }
+    this.unlock();
+  }
+
+  /** Removes a socket that is about to be closed, with its datagrams. */
   forget(socket: Source): void {
     this.lock();
     const { words } = this;
+    const listening = this.listeningWordOf(socket.localAddress.port);
+    if (listening >= 0 && words[listening + 1] === socket.descriptor) {
+      words[listening] = 0;
+    }
     const end = FIRST_DATAGRAM + words[DATAGRAMS]! * ENTRY_WORDS;
     for (let word = FIRST_DATAGRAM; word < end; word += ENTRY_WORDS) {
       if (words[word] === socket.descriptor) {
@@ -268,6 +286,19 @@ export class StandInNotes {
     }
   }
 
+  /** Calls back with the descriptor of the socket that listens on a port, if there is one. The thread does not close it meanwhile. */
+  lend(port: number, use: (descriptor: number) => void): void {
+    this.lock();
+    try {
+      const word = this.listeningWordOf(port);
+      if (word >= 0) {
+        use(this.words[word + 1]!);
+      }
+    } finally {
+      this.unlock();
+    }
+  }
+
   /** Sleeps. Returns false when the stand-in has to end. */
   rest(durationMs: number): boolean {
     return Atomics.wait(this.words, END, 0, durationMs) === 'timed-out';
@@ -277,6 +308,15 @@ export class StandInNotes {
   end(): void {
     Atomics.store(this.words, END, 1);
     Atomics.notify(this.words, END);
+  }
+
+  private listeningWordOf(port: number): number {
+    for (let word = FIRST_LISTENING; word < LENGTH / 4; word += 2) {
+      if (this.words[word] === port) {
+        return word;
+      }
+    }
+    return -1;
   }
 
   private indexOf(sessionId: number, streamId: number): number {

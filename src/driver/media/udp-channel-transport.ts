@@ -143,6 +143,9 @@ export abstract class UdpChannelTransport {
           this.sealedSocket.onSendError = (error, to) => this.onSendError(error, to);
         }
         this.connect();
+        if (this.bindAddress.port !== 0) {
+          this.standIn?.addListening(this.sendSocket);
+        }
         if (this.bindAddress.port !== 0 && !this.bindAddress.isLoopback) {
           this.context.warnUnsecured?.(
             'exposed',

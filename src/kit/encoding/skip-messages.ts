@@ -3,6 +3,7 @@ import { encode } from './encode.ts';
 
 /**
  * The datagrams between `aeron skip` and the consensus port of a member that has crashed in a call, before it launches again.
+ * Any request also interrupts that call on a member that it blocks.
  * The decision cannot go through the log, because no member gets past that call.
  *
  *     request   answer    the member

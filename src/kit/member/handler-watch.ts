@@ -2,7 +2,7 @@ import { messageOf } from '../../agrona/internal.ts';
 import type { MemberDirectory } from '../../cluster/files/mod.ts';
 import { abandonNode, acceptCallsWhileBusy, callBusyThread, isPaused } from '../../launch/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
-import type { Platform } from '../../platform/mod.ts';
+import type { Platform, SocketAddress } from '../../platform/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { type CallObserver, isHandlerTitle, placeOf, readInterruptedCall, SKIPPED_CALLS_FILE } from '../host/mod.ts';
 
@@ -13,6 +13,8 @@ const TICK_MS = 1000;
  * The number of ticks after which a handler that is still running is reported. By then, the cluster has elected another leader.
  */
 const PATIENCE_TICKS = 5;
+/** A listener is replaced after this many ticks, because the credentials may have changed. */
+const LISTENER_TICKS = 60;
 
 /**
  * The running handler, in memory shared with the thread that watches it, since a busy thread cannot send messages: the
@@ -42,9 +44,7 @@ export function runningObserver(running: RunningHandler): CallObserver {
     // The handler may have returned since the watch saw it.
     if (running[0] !== 0 && running[1] === runs) {
       running[0] = 0;
-      unguarded(() =>
-        abandonNode(`call ${placeOf(running[2]!, running[3]!)} was interrupted, because it does not return`),
-      );
+      unguarded(() => abandonNode(`call ${placeOf(running[2]!, running[3]!)} was interrupted by aeron skip`));
     }
   });
   return {
@@ -64,27 +64,49 @@ export function runningObserver(running: RunningHandler): CallObserver {
 interface Watched {
   readonly directory: MemberDirectory;
   readonly members: readonly string[];
-  /** The time after which a new call is interrupted, in milliseconds. */
-  readonly limitMs: (place: string) => number;
+  /** See `listenWhileBlocked`. */
+  readonly listen: () => (place: string) => SocketAddress | undefined;
 }
 
 /**
- * Logs a warning when a handler does not return, and later ends its node with NODE_ENDED. It leaves a call alone that this member has
- * completed before. Returns a function that stops the watch.
+ * Logs a warning when a handler does not return. If `aeron skip` then asks for that call, it ends the node with NODE_ENDED, unless this
+ * member has completed the call before. Returns a function that stops the watch.
  */
 export function watchHandlers(
   service: AnyService,
   running: RunningHandler,
   platform: Platform,
-  { directory, limitMs, members }: Watched,
+  { directory, listen, members }: Watched,
 ): () => void {
   const { scheduler, environment } = platform;
   let lastRun = 0;
   let ticks = 0;
+  let findRequester: ReturnType<Watched['listen']> | undefined;
   let endInterruption: Promise<(() => void) | undefined> | undefined;
   const settle = (): void => {
     void endInterruption?.then((end) => end?.());
     endInterruption = undefined;
+    findRequester = undefined;
+  };
+  const interruptIfAsked = (place: string, threadId: number, runs: number): void => {
+    const onError = (error: unknown): undefined => {
+      findRequester = undefined;
+      environment.warn(
+        `call ${place} cannot be interrupted, so kill and restart this member to skip it: ${messageOf(error)}`,
+      );
+    };
+    try {
+      if (ticks % LISTENER_TICKS === PATIENCE_TICKS) {
+        findRequester = readInterruptedCall(service, directory, platform)?.place === place ? listen() : undefined;
+      }
+      const requester = findRequester?.(place);
+      if (requester !== undefined) {
+        environment.warn(`interrupting call ${place} at the request of ${requester}`);
+        endInterruption = callBusyThread(threadId, runs).catch(onError);
+      }
+    } catch (error) {
+      onError(error);
+    }
   };
   const onTick = () => {
     const [number, runs, position, run, threadId] = running as unknown as [number, number, number, number, number];
@@ -98,20 +120,13 @@ export function watchHandlers(
       environment.warn(
         `${titles[number - 1]} of service '${service.name}' has not returned for ${(ticks * TICK_MS) / 1000} s, and blocks this member. ` +
           `The other members run the same call, also after a restart. If it never returns, run 'aeron skip ${members.join()} ${place}', ` +
-          `which takes effect when the members interrupt the call, after ${limitMs(place) / 1000} s. Only a service without releases can instead be restarted with a ` +
+          `which interrupts it. Only a service without releases can instead be restarted with a ` +
           `fixed handler, which applies the call. To skip it without the tool, write ${place} into a ` +
           `file ${SKIPPED_CALLS_FILE} in the directory of each member, here ${directory.path('skipped-calls')}`,
       );
-    } else if (
-      ticks * TICK_MS === limitMs(place) &&
-      readInterruptedCall(service, directory, platform)?.place === place
-    ) {
-      endInterruption = callBusyThread(threadId, runs).catch((error) => {
-        environment.warn(
-          `call ${place} cannot be interrupted, so kill and restart this member to skip it: ${messageOf(error)}`,
-        );
-        return undefined;
-      });
+    }
+    if (ticks >= PATIENCE_TICKS && endInterruption === undefined) {
+      interruptIfAsked(place, threadId, runs);
     }
     tick = scheduler.after(TICK_MS, onTick);
   };

@@ -22,8 +22,8 @@ export interface Hold {
  *       │    `aeron skip`   ▼
  *       └───────▶ hold the service       if the last start has retried the call in vain
  *
- * The start after a hold always retries, because a member cannot see every fix. A member that has interrupted the call itself
- * begins with a hold, and retries after a while, because the call may only be slow.
+ * The start after a hold always retries, because a member cannot see every fix. A call that `aeron skip` has interrupted may only be
+ * slow, so its member holds only for as long as that command keeps asking.
  */
 export class InterruptedStart {
   readonly #call: InterruptedCall;
@@ -31,9 +31,8 @@ export class InterruptedStart {
   readonly #setup: string;
   readonly #platform: Platform;
   #phase: 'starting' | 'held' | 'running' = 'starting';
-  /** The time at which a hold ends by itself, and whether that has happened. */
-  #retryNs = Number.POSITIVE_INFINITY;
-  #isRetryDue = false;
+  /** Whether `aeron skip` has interrupted the call in this process. */
+  #isInterrupted = false;
 
   /** @param setup identifies the code and the memory limit. If it has changed, the call is retried. */
   constructor(call: InterruptedCall, member: StoppedMember, setup: string, platform: Platform) {
@@ -41,10 +40,6 @@ export class InterruptedStart {
     this.#member = member;
     this.#setup = setup;
     this.#platform = platform;
-  }
-
-  get place(): string {
-    return this.#call.place;
   }
 
   /** Called before each launch of the node. Returns undefined if it runs the real service. */
@@ -57,10 +52,9 @@ export class InterruptedStart {
     if (this.#phase === 'starting' && directory.read('retried-call') === `${place} ${attempts} ${this.#setup}`) {
       return this.#hold(0);
     }
-    const hasExited = this.#retryNs === Number.POSITIVE_INFINITY;
-    const wasAsked = await listenForSkip(this.#call, this.#member, this.#platform, signal, hasExited);
+    const wasAsked = await listenForSkip(this.#call, this.#member, this.#platform, signal, !this.#isInterrupted);
     const isSkipped = isCallSkipped(directory, place);
-    if (!isSkipped && (wasAsked || (this.#phase === 'held' && !this.#isRetryDue))) {
+    if (!isSkipped && (wasAsked || (this.#phase === 'held' && !this.#isInterrupted))) {
       return this.#hold(MIN_HOLD_NS);
     }
     this.#phase = 'running';
@@ -68,10 +62,11 @@ export class InterruptedStart {
     return undefined;
   }
 
-  /** Called instead of `next` when this process has interrupted the call. @param holdNs the time until it is retried */
-  afterInterruption(holdNs: number): Hold {
-    this.#retryNs = this.#platform.clock.nanoTime() + holdNs;
-    return this.#hold(0);
+  /** Called instead of `next` when this process has interrupted the call. */
+  afterInterruption(signal: AbortSignal): Promise<Hold | undefined> {
+    this.#isInterrupted = true;
+    this.#noteRetry(undefined);
+    return this.next(signal);
   }
 
   #hold(minimumNs: number): Hold {
@@ -80,28 +75,19 @@ export class InterruptedStart {
     const { members } = this.#member;
     this.#phase = 'held';
     this.#noteRetry(undefined);
-    // A skip that is under way gets another chance before the retry.
-    const retryNs = Math.max(this.#retryNs, clock.nanoTime() + 2 * minimumNs);
-    const seconds = Math.round((retryNs - clock.nanoTime()) / SECOND_NS);
     environment.warn(
-      seconds === Number.POSITIVE_INFINITY
-        ? `the service is on hold until a skip or the next restart; backups still work. Cause: ${describeInterruption(this.#call, members)}`
-        : `the service is on hold, because ${title} did not return; backups still work. In ${seconds} s, this member tries the call ` +
-            `again, and for longer. To skip it in the whole cluster, run: aeron skip ${members.join()} ${place}`,
+      this.#isInterrupted
+        ? `the service is on hold while aeron skip waits for all members. If that command ends without a skip, ${title} runs again`
+        : `the service is on hold until a skip or the next restart; backups still work. Cause: ${describeInterruption(this.#call, members)}`,
     );
     const reason = `${title} hangs or crashes. A restart only retries it. To skip it, run: aeron skip ${members.join()} ${place}`;
     const earliestNs = clock.nanoTime() + minimumNs;
-    let hasEnded = false;
     let end: () => void;
     const ended = new Promise<void>((resolve) => {
       end = resolve;
     });
     const onSecond = (isAsked: boolean): void => {
-      const nowNs = clock.nanoTime();
-      const isListening = isAsked && nowNs >= earliestNs;
-      if (!hasEnded && (isListening || nowNs >= retryNs)) {
-        hasEnded = true;
-        this.#isRetryDue = !isListening;
+      if ((isAsked || this.#isInterrupted) && clock.nanoTime() >= earliestNs) {
         end();
       }
     };

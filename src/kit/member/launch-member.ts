@@ -1,4 +1,4 @@
-import { AeronError, MILLISECOND_NS, messageOf } from '../../agrona/internal.ts';
+import { AeronError, messageOf } from '../../agrona/internal.ts';
 import { changedMemberCount } from '../../cluster/protocol/mod.ts';
 import {
   addressOf,
@@ -19,13 +19,8 @@ import { newRunningHandler, watchHandlers } from './handler-watch.ts';
 import { type Hold, InterruptedStart } from './interrupted-start.ts';
 import { hostedService } from './node-options.ts';
 import { OPTIONS, type ServeOptions } from './serve-options.ts';
-import { describeInterruption } from './skip-listener.ts';
+import { describeInterruption, listenWhileBlocked } from './skip-listener.ts';
 import { awaitStopSnapshot } from './stop-snapshot.ts';
-
-/** A call that takes this long is interrupted, and its member holds. Each retry gets longer, so a call that can finish does. */
-const FIRST_LIMIT_MS = 30_000;
-const LIMIT_GROWTH = 4;
-const HOLD_PER_LIMIT = 2;
 
 /** Starts a member; see `serve`. */
 export async function launchMember(given: Service | string | URL, options: ServeOptions): Promise<ServedMember> {
@@ -78,8 +73,6 @@ export async function launchMember(given: Service | string | URL, options: Serve
         return launch();
       }
     };
-    const limits = new Map<string | undefined, number>();
-    const limitMs = (place?: string): number => limits.get(place) ?? FIRST_LIMIT_MS;
     let start = await interruptedStartOf(service as AnyService, options, site);
     let hold = await start?.next();
     let closeWorker: (() => Promise<void>) | undefined;
@@ -91,18 +84,15 @@ export async function launchMember(given: Service | string | URL, options: Serve
         endWatch ??= watchHandlers(service as AnyService, running, platform, {
           directory: files,
           members: options.members,
-          limitMs,
+          listen: () => listenWhileBlocked(node.aeronDirectoryName, site.address.port + 1, credentials, platform),
         });
         return { node, hold };
       },
       async beforeRelaunch(signal: AbortSignal, isInterrupted: boolean): Promise<void> {
         if (isInterrupted) {
           start = await interruptedStartOf(service as AnyService, options, site);
-          hold = start?.afterInterruption(HOLD_PER_LIMIT * limitMs(start.place) * MILLISECOND_NS);
-          limits.set(start?.place, LIMIT_GROWTH * limitMs(start?.place));
-        } else {
-          hold = await start?.next(signal);
         }
+        hold = await (isInterrupted ? start?.afterInterruption(signal) : start?.next(signal));
       },
       async beforeStop({ ended }: ClusterNode): Promise<void> {
         await closeWorker?.();

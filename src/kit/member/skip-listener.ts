@@ -1,8 +1,9 @@
 import { MILLISECOND_NS, SECOND_NS } from '../../agrona/internal.ts';
 import { addSkippedCalls, type MemberDirectory } from '../../cluster/files/mod.ts';
-import type { Platform, SocketAddress } from '../../platform/mod.ts';
+import { borrowSocket } from '../../launch/internal.ts';
+import type { Platform, ReceiveBatch, SocketAddress, UdpSocket } from '../../platform/mod.ts';
 import { loadKeyring, sealSocket } from '../../protocol/internal.ts';
-import { decodeSkipMessage, encodeSkipMessage } from '../encoding/mod.ts';
+import { decodeSkipMessage, encodeSkipMessage, type SkipMessage } from '../encoding/mod.ts';
 import type { InterruptedCall } from '../host/mod.ts';
 
 /** One exit during a call is usually a coincidence, so the member listens only long enough for a tool that is already waiting. */
@@ -13,6 +14,8 @@ const POLL_MS = 20;
 const SLOTS = 64;
 /** The other members send to this port too. A truncated datagram of theirs would be reported as forged. */
 const MAX_LENGTH = 2048;
+/** Bounds the time for which a flood can occupy the thread that watches a blocked member. */
+const MAX_RECEIVED = 10_000;
 
 export interface StoppedMember {
   readonly directory: MemberDirectory;
@@ -67,14 +70,14 @@ export async function listenForSkip(
     const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
     const startNs = clock.nanoTime();
     for (
-      let endNs = startNs + (call.attempts > 1 ? LONG_NS : SHORT_NS);
+      let endNs = startNs + (call.attempts > 1 || !hasExited ? LONG_NS : SHORT_NS);
       clock.nanoTime() < endNs && !signal?.aborted;
     ) {
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
       for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
         const start = slot * batch.slotLength;
-        const request = decodeSkipMessage(bytes.subarray(start, start + Math.max(0, batch.lengths[slot]!)));
-        if (request === undefined || !['ask', 'hold', 'skip'].includes(request.kind)) {
+        const request = requestIn(batch, slot);
+        if (request === undefined) {
           continue;
         }
         wasAsked ||= request.place === place;
@@ -104,4 +107,41 @@ export async function listenForSkip(
   } finally {
     plain.close();
   }
+}
+
+/**
+ * Listens on the consensus port in place of the driver, whose thread a call blocks. It only finds requests: `listenForSkip` answers
+ * them after the interruption. With credentials, only members and operators are heard.
+ * @returns a function that reads what has arrived, and returns who has asked to skip a call
+ * @throws AeronError INVALID_CREDENTIALS
+ */
+export function listenWhileBlocked(
+  aeronDirectoryName: string,
+  port: number,
+  credentials: string | undefined,
+  platform: Platform,
+): (place: string) => SocketAddress | undefined {
+  const keyring = credentials === undefined ? undefined : loadKeyring(credentials, platform);
+  const batch = platform.network.createReceiveBatch(SLOTS, MAX_LENGTH);
+  let socket: Pick<UdpSocket, 'receive'> | undefined;
+  return (place) => {
+    let requester: SocketAddress | undefined;
+    borrowSocket(aeronDirectoryName, port, (plain) => {
+      socket ??= keyring === undefined ? plain : sealSocket(plain, keyring, platform);
+      for (let total = 0, count = 1; count > 0 && total < MAX_RECEIVED; total += count) {
+        count = socket.receive(batch);
+        for (let slot = 0; slot < count; slot++) {
+          requester = requestIn(batch, slot)?.place === place ? batch.source(slot) : requester;
+        }
+      }
+    });
+    return requester;
+  };
+}
+
+function requestIn({ memory, slotLength, lengths }: ReceiveBatch, slot: number): SkipMessage | undefined {
+  const length = Math.min(lengths[slot]!, slotLength);
+  const start = memory.byteOffset + slot * slotLength;
+  const message = length > 0 ? decodeSkipMessage(new Uint8Array(memory.arrayBuffer, start, length)) : undefined;
+  return message !== undefined && ['ask', 'hold', 'skip'].includes(message.kind) ? message : undefined;
 }

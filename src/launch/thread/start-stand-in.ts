@@ -2,6 +2,7 @@ import { messageOf } from '../../agrona/internal.ts';
 import type { StandInNotes } from '../../platform/mod.ts';
 import { nativePlatform, Thread, threadFile } from '../../platform/native/internal.ts';
 import type { RunningNode } from '../node-loop.ts';
+import { notesOfMembers } from './borrow-socket.ts';
 
 /** The data that the thread receives when it starts. */
 export interface ToStandIn {
@@ -22,9 +23,11 @@ const START_AFTER_MS = 500;
  * the process alive. If it cannot be started, the node runs without it.
  */
 export function startStandIn(name: string, node: RunningNode, notes: StandInNotes, warn: (text: string) => void): void {
+  const aeronDirectoryName = node.facts.aeronDirectoryName!;
+  notesOfMembers.set(aeronDirectoryName, notes);
   const start = nativePlatform().scheduler.after(START_AFTER_MS, () => {
     try {
-      const worker = newThread({ shared: notes.shared, aeronDirectoryName: node.facts.aeronDirectoryName! });
+      const worker = newThread({ shared: notes.shared, aeronDirectoryName });
       worker.on('message', (forMs: number) =>
         warn(`${name} has been blocked for ${forMs / 1000} s, by its disk or by a handler that does not return`),
       );
@@ -36,6 +39,7 @@ export function startStandIn(name: string, node: RunningNode, notes: StandInNote
   });
   const end = () => {
     start.cancel();
+    notesOfMembers.delete(aeronDirectoryName);
     notes.end();
   };
   node.ended.then(end, end);

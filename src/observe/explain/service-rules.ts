@@ -10,7 +10,7 @@ const HANG_MS = 5_000;
 const LOGGED_CALL = /^(command|timer|outcome) '(?!aeron:)/;
 const SKIP_ADVICE =
   'a restart runs it again, so skip it: the members log an `aeron skip` command for it, at the latest after a restart. That ' +
-  `command waits until they interrupt the call; if they have neither a release nor the option module, kill and restart them. Then fix the handler, or roll its release back. ${TARGET_ADVICE}`;
+  `command interrupts the call; if they have neither a release nor the option module, kill and restart them. Then fix the handler, or roll its release back. ${TARGET_ADVICE}`;
 const RESTART_ADVICE = 'kill the members, correct it, and start them again.';
 
 /** A handler of a service on a particular member. */

@@ -28,3 +28,4 @@ export function nativePlatform(): Platform {
   return instance;
 }
 export { releaseFreePages } from './free-pages.ts';
+export { adoptSocket } from './native-udp-socket.ts';

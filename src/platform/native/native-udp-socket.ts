@@ -10,7 +10,7 @@ import {
 } from '../mod.ts';
 import { type Libc, libc } from './libc.ts';
 import { localAddressOf } from './local-address.ts';
-import type { MessageTransfer } from './message-transfer.ts';
+import { MessageTransfer } from './message-transfer.ts';
 import { NativeMemory } from './native-memory.ts';
 import type { NativeReceiveBatch } from './native-receive-batch.ts';
 import { encodeAddress, FAMILY_IPV4, MAX_ADDRESS_LENGTH } from './native-socket-address.ts';
@@ -63,11 +63,20 @@ export class NativeUdpSocket implements UdpSocket {
   /** An error about a sent datagram that `receive` has got; 0 if there is none. The next send throws it. */
   private sendErrno = 0;
 
-  constructor(options: UdpSocketOptions, transfer: MessageTransfer) {
+  /** @param descriptor of a socket that another thread has opened with these options, and that only it may close */
+  constructor(options: UdpSocketOptions, transfer: MessageTransfer, descriptor?: number) {
     const { bind } = options;
     this.transfer = transfer;
     this.maxSegmentLength = transfer.canSegment ? Number.POSITIVE_INFINITY : 0;
     this.errno = libc().errno;
+    if (descriptor !== undefined) {
+      this.fd = descriptor;
+      this.options = new SocketOptions(descriptor, bind.family, `the socket of ${bind.key}`);
+      this.localAddress = bind;
+      this.receiveBufferLength = this.options.bufferLength('receive');
+      this.sendBufferLength = this.options.bufferLength('send');
+      return;
+    }
     const familyNumber = bind.family === 4 ? FAMILY_IPV4 : system.familyIpv6;
     this.fd = libc().socket(familyNumber, SOCK_DGRAM | system.socketCloseOnExec, 0);
     if (this.fd < 0) {
@@ -275,6 +284,15 @@ export class NativeUdpSocket implements UdpSocket {
       ? new PlatformError('EBADF', operation, `cannot ${operation} ${subject}: it was closed (EBADF)`)
       : systemError(operation, subject, errno);
   }
+}
+
+/** Uses a socket that another thread of this process has opened. Do not close it. */
+export function adoptSocket(descriptor: number): UdpSocket {
+  const bind = localAddressOf(descriptor);
+  if (bind === undefined) {
+    throw systemError('get the address of', `socket ${descriptor}`);
+  }
+  return new NativeUdpSocket({ bind }, new MessageTransfer(false), descriptor);
 }
 
 function configure(target: SocketOptions, options: UdpSocketOptions): void {

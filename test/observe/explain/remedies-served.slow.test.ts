@@ -129,7 +129,7 @@ describe('The commands doctor, explain and console show the same finding until i
     await using client = await connect<Fees>({ members, credentials, giveUpAfter: '5m' });
     const skipped = assert.rejects(client.remind(), { code: 'CALL_SKIPPED' });
     await tools.check('busy service', /busy with command 'remind'/, async (advice) => {
-      assert.match(advice, /the members log an `aeron skip` command.*waits until they interrupt the call/);
+      assert.match(advice, /the members log an `aeron skip` command.*interrupts the call/);
       const warning = await processes[0]!.line(/has not returned/, PATIENCE_MS);
       const skip = tools.start(.../'aeron (skip .*?)'/.exec(warning)![1]!.split(' '));
       assert.equal(await skip.exit(PATIENCE_MS), 0, skip.output);
