@@ -60,7 +60,7 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
       await later.kill('SIGTERM');
       const old = run(earlier);
       assert.notEqual(await old.exit(), 0);
-      assert.match(old.output, /has the data of a cluster of 1\.8 members|format 8/);
+      assert.match(old.output, /has the data of a cluster of 1\.9 members|format 9/);
     });
 
     it('can be replaced one by one and back, without a lost call or a wrong accusation', {

@@ -49,9 +49,9 @@
  * Later abilities are in `FIRST_FORMATS`. A rule that refuses what used to work belongs in `log-rules.ts`: from format 8, a log
  * that adopts a format keeps its strictness, and snapshots contain that.
  */
-export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
+export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
 
-export const NEWEST_FORMAT: LogFormat = 8;
+export const NEWEST_FORMAT: LogFormat = 9;
 
 /** The format with which each rule begins. */
 const FIRST_FORMATS = {
@@ -71,6 +71,8 @@ const FIRST_FORMATS = {
   libraryOutput: 8,
   /** A row is validated once if its schema leaves the nested values as they are. */
   singleValidation: 8,
+  /** A timer whose handler meets a limit runs again later. Snapshots contain since when it has waited. */
+  waitingTimers: 9,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;

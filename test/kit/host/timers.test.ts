@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { type Timer, Timers } from '../../../src/kit/host/machine/timers.ts';
-import { type Context, type Duration, defineService } from '../../../src/kit/mod.ts';
+import { type Context, type Duration, defineService, effect } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
 
 const START_MS = 1_000_000;
@@ -188,6 +189,99 @@ describe('timers of a service', () => {
         refused,
       );
     }
+  });
+});
+
+describe('a timer that meets a limit', () => {
+  const jobs = defineService({
+    name: 'jobs',
+    limits: { maxStateLength: 20_000, maxTimers: 3 },
+    state: () => ({ runs: [] as number[], ballast: '' }),
+    effects: { mail: effect<null, null>({ maxPending: 1 }) },
+    commands: {
+      after: (_state, code: string, context) => context.after('1s', 'job', code, { key: 'job' }),
+      every: (_state, code: string, context) => context.every('1m', 'job', code),
+      cancel: (_state, key: string, context) => context.cancel(key),
+      fill(state, length: number) {
+        state.ballast = 'x'.repeat(length);
+      },
+      mail: (_state, _input: undefined, context) => context.effect('mail', null),
+      remind: (_state, key: string, context) => context.after('1d', 'idle', null, { key }),
+    },
+    timers: {
+      idle() {},
+      job(state, code: string, context) {
+        state.runs.push(context.now - START_MS);
+        if (code === 'OUTBOX_FULL') {
+          context.effect('mail', null);
+        } else if (code === 'TOO_MANY_TIMERS') {
+          context.after('1d', 'idle');
+          context.after('1d', 'idle');
+        } else {
+          state.ballast += 'x'.repeat(5000);
+        }
+      },
+    },
+  });
+
+  function started() {
+    const service = new ScriptedService(jobs as unknown as AnyService);
+    const id = service.open();
+    let sequence = 0;
+    const call = (name: string, input?: unknown) =>
+      (service.call(id, ++sequence, [[name, input]], sequence - 1)[0] as unknown[])[2];
+    const setFull: Record<string, (isFull: boolean) => unknown> = {
+      MEMORY_FULL: (isFull) => (service.core.isGrowthLimited = isFull),
+      STATE_TOO_LARGE: (isFull) => call('fill', isFull ? 17_000 : 0),
+      TOO_MANY_TIMERS: (isFull) => ['a', 'b'].map((key) => call(isFull ? 'remind' : 'cancel', key)),
+      OUTBOX_FULL: (isFull) => (isFull ? call('mail') : service.core.outbox.remove([...service.core.outbox][0]!, 0)),
+    };
+    return { service, call, setFull, runs: () => (service.core.state.raw as { runs: number[] }).runs };
+  }
+
+  for (const code of ['MEMORY_FULL', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS', 'OUTBOX_FULL']) {
+    it(`runs once when ${code} has passed, also after a restart, and is lost in logs before format 9`, () => {
+      for (const format of [8, 9] as const) {
+        const { service, call, setFull, runs } = started();
+        service.core.useFormat(format);
+        call('after', code);
+        setFull[code]!(true);
+        service.advance(2500);
+        service.restart();
+        assert.deepEqual(
+          [...service.core.timers.waiting.values()],
+          format === 9 ? [{ name: 'job', code, count: 1 }] : [],
+        );
+        setFull[code]!(false);
+        service.advance(3_600_000);
+        assert.deepEqual(
+          [runs(), service.errors.length, service.core.timers.waiting.size],
+          [format === 9 ? [3000] : [], 1, 0],
+        );
+      }
+    });
+  }
+
+  it('keeps its rhythm if it repeats', () => {
+    const { service, call, setFull, runs } = started();
+    call('every', 'MEMORY_FULL');
+    setFull['MEMORY_FULL']!(true);
+    service.advance(120_500);
+    setFull['MEMORY_FULL']!(false);
+    service.advance(120_000);
+    assert.deepEqual([runs(), service.core.timers.size], [[150_000, 180_000, 240_000], 1]);
+  });
+
+  it('is retried less and less often, but every five minutes, and can be cancelled', () => {
+    const { service, call, setFull } = started();
+    const timesMs: number[] = [];
+    service.core.observers = [{ onTimer: () => timesMs.push(service.nowMs) }];
+    call('after', 'MEMORY_FULL');
+    setFull['MEMORY_FULL']!(true);
+    service.advance(3_600_000);
+    assert(timesMs.length < 30, `${timesMs.length} runs`);
+    assert.equal(timesMs.at(-1)! - timesMs.at(-2)!, 300_000);
+    assert.deepEqual([call('cancel', 'job'), service.core.timers.size, service.core.timers.waiting.size], [true, 0, 0]);
   });
 });
 

@@ -119,7 +119,7 @@ describe('A skip in a release', () => {
       await deploy(sweeping(2), { dryRun: true });
       assert.equal(services[0]!.format, 5);
       await deploy(sweeping(2));
-      assert.equal(services[site.cluster.leader!.id]!.format, 8);
+      assert.equal(services[site.cluster.leader!.id]!.format, 9);
       await agree();
     });
   });

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { z } from 'zod';
 import { loadRelease } from '../../../src/kit/code/release/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
+import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import type { CopyRequest } from '../../../src/kit/host/mod.ts';
 import { table } from '../../../src/kit/mod.ts';
 import { HostedService, PlayedThread } from '../host/hosted-service.ts';
@@ -206,7 +207,7 @@ describe('Tables at a restart with an edited definition', () => {
       restarted.commit();
       return restarted.service.format;
     });
-    assert.deepEqual(formats, [5, 8]);
+    assert.deepEqual(formats, [5, NEWEST_FORMAT]);
   });
 
   it('keep that hour in format 6, unless they are followed or the code is switched', () => {
@@ -220,8 +221,8 @@ describe('Tables at a restart with an edited definition', () => {
     });
     assert.deepEqual(formats, [
       [1, 6],
-      [1, 8],
-      [2, 8],
+      [1, NEWEST_FORMAT],
+      [2, NEWEST_FORMAT],
     ]);
   });
 

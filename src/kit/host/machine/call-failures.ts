@@ -2,6 +2,14 @@ import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService, ServiceLimits } from '../../definition/mod.ts';
 import { failureOf } from './outcome-encoding.ts';
 
+/** The limits that can pass without a change of the code. Timers and outcomes of effects wait for that. */
+export const PASSING_LIMITS: ReadonlySet<string> = new Set([
+  'OUTBOX_FULL',
+  'MEMORY_FULL',
+  'STATE_TOO_LARGE',
+  'TOO_MANY_TIMERS',
+]);
+
 export const CLIENT_IN_USE = failureOf(
   'CLIENT_IN_USE',
   'this client calls from two sessions at once; open a client for each connection, and do not copy client ids',

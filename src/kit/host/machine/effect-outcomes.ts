@@ -1,13 +1,12 @@
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService, EffectOutcome } from '../../definition/mod.ts';
 import { decode, type LogFormat } from '../../encoding/mod.ts';
+import { PASSING_LIMITS } from './call-failures.ts';
 import { KEPT_OUTCOME_FORMAT, type Outbox, type PendingEffect } from './outbox.ts';
 import { isFailure, isResult } from './outcome-encoding.ts';
 
 /** The maximum number of kept outcomes that one request retries, so that a backlog does not delay other calls. */
 const MAX_RETRIES = 100;
-/** Failures that can end without a change of the code. They do not count towards `attempts`. */
-const LIMITS: ReadonlySet<string> = new Set(['OUTBOX_FULL', 'MEMORY_FULL', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS']);
 
 export interface EffectHost {
   readonly service: AnyService;
@@ -46,7 +45,7 @@ export function applyOutcome(host: EffectHost, effect: PendingEffect, outcome: U
   const error =
     blockedBy === undefined ? failure.error : `its outcome handler waits for room: '${blockedBy}' is at maxPending`;
   const before = effect.kept ?? { outcome: new Uint8Array(outcome), runs: 0, failures: 0 };
-  const failures = before.failures + (LIMITS.has(code) ? 0 : 1);
+  const failures = before.failures + (PASSING_LIMITS.has(code) ? 0 : 1);
   outbox.keep(effect, { outcome: before.outcome, runs: before.runs + 1, failures, blockedBy }, error, nowMs);
   // A skipped run would hang or crash the members again.
   if (code === 'CALL_SKIPPED' || failures >= (service.effects[effect.name]?.attempts ?? 0)) {

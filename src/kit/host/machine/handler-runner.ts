@@ -1,11 +1,11 @@
 import { AeronError } from '../../../platform/mod.ts';
 import { type Caller, Rejection } from '../../definition/mod.ts';
-import { hashOf, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
+import { decode, hashOf, hasRule, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
 import type { TrackedState } from '../../state/mod.ts';
 import { refuseDeclarations } from '../../table/mod.ts';
 import { userKey } from './access.ts';
 import type { Answers, Question, Sender } from './answers.ts';
-import { KEY_REUSED, memoryFull, tooManyKeys } from './call-failures.ts';
+import { KEY_REUSED, memoryFull, PASSING_LIMITS, tooManyKeys } from './call-failures.ts';
 import type { CallLog } from './call-log.ts';
 import type { CallObserver } from './call-observer.ts';
 import type { CallRemarks } from './call-remarks.ts';
@@ -15,7 +15,7 @@ import { addOutcomeOf, outcomeOfError, type Run } from './handlers.ts';
 import { type IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts';
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
 import { KEPT_OUTCOME_FORMAT } from './outbox.ts';
-import { bounded, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
+import { bounded, failureCodeOf, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { PACKED_KEY_LENGTH } from './packed-keys.ts';
 import type { Releases } from './releases.ts';
@@ -57,6 +57,8 @@ export class HandlerRunner {
   readonly #report: (error: AeronError) => void;
   /** That of the running handler. */
   #title: string | undefined;
+  /** Whether the running handler is that of a timer which has already met a limit. */
+  #isRetry: boolean = false;
 
   constructor(machine: Machine, report: (error: AeronError) => void) {
     this.#machine = machine;
@@ -79,11 +81,29 @@ export class HandlerRunner {
     return isParked;
   }
 
-  /** Called after the run of a timer. A skipped one is kept for the fixed code, since it may be what sets the next one. */
-  keepIfSkipped(timer: Timer, { title }: Run): void {
-    if (timer.intervalMs === undefined && this.#machine.releases.isSuspended(title)) {
-      this.#machine.timers.addParked(timer, true);
+  /** Runs a timer that `takeDue` has returned, and adds its outcome. Returns whether it has met a limit, and will run again. */
+  runTimer(handler: Run, timer: Timer, entry: LogEntry, outcomes: OutcomeList): boolean {
+    const { timers, releases, format } = this.#machine;
+    const isSingle = timer.intervalMs === undefined;
+    this.#isRetry = timer.waiting !== undefined;
+    this.change(
+      handler,
+      decode(timer.payload, false, format),
+      undefined,
+      entry,
+      outcomes,
+      isSingle ? timer.payload.length : 0,
+    );
+    this.#isRetry = false;
+    const code = failureCodeOf(outcomes.at(0)) ?? '';
+    const waits = PASSING_LIMITS.has(code) && hasRule(format, 'waitingTimers');
+    if (waits) {
+      timers.retry(timer, code, entry.nowMs);
+    } else if (isSingle && releases.isSuspended(handler.title)) {
+      // A skipped timer is kept for the fixed code, since it may be what sets the next one.
+      timers.addParked(timer, true);
     }
+    return waits;
   }
 
   /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
@@ -354,9 +374,10 @@ export class HandlerRunner {
 
   #outcomeOf({ title }: Run, error: unknown): Uint8Array {
     const { service, outbox, format, callLog } = this.#machine;
-    // An outcome that waits for room is back pressure, not a bug.
-    const waits =
-      format >= KEPT_OUTCOME_FORMAT && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
+    // An outcome that waits for room is back pressure, not a bug. A timer that waits was reported at its first run.
+    const waits = this.#isRetry
+      ? AeronError.is(error) && PASSING_LIMITS.has(error.code)
+      : format >= KEPT_OUTCOME_FORMAT && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
     return outcomeOfError(
       `${title} of service '${service.name}'`,
       error,

@@ -35,6 +35,11 @@ export function isFailure(outcome: Uint8Array): boolean {
   return outcome[1] === OutcomeCode.FAILURE;
 }
 
+/** Returns the code of a failure; undefined for any other outcome. */
+export function failureCodeOf(outcome: Uint8Array): string | undefined {
+  return isFailure(outcome) ? (decode(outcome) as [number, [string]])[1][0] : undefined;
+}
+
 /** The outcome of a call that may have been applied, but whose result is no longer stored. */
 export const UNKNOWN_OUTCOME = encode([OutcomeCode.UNKNOWN]);
 

@@ -290,13 +290,11 @@ export class ServiceCore implements Machine {
         this.#runner.runs++;
         continue;
       }
-      const freed = timer.intervalMs === undefined ? timer.payload.length : 0;
       const outcomes = new OutcomeList();
-      this.#runner.change(handler, decode(timer.payload, false, this.format), undefined, entry, outcomes, freed);
-      this.#runner.keepIfSkipped(timer, handler);
+      const waits = this.#runner.runTimer(handler, timer, entry, outcomes);
       this.callLog.callCount++;
       for (const observer of this.observers) {
-        observer.onTimer?.(timer, outcomes);
+        observer.onTimer?.(timer, outcomes, waits);
       }
     }
   }

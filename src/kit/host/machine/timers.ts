@@ -1,3 +1,7 @@
+/** A timer that has met a limit runs again after half the time that it has been overdue, within these bounds. */
+const MIN_RETRY_MS = 1000;
+const MAX_RETRY_MS = 300_000;
+
 /** A pending timer of the service, which runs one of its handlers. */
 export interface Timer {
   /** The timer id. Timers with the same deadline run in the order of their ids. */
@@ -8,16 +12,18 @@ export interface Timer {
   /** The key for `cancel`. */
   readonly key: string | undefined;
   /** Cluster time in milliseconds. */
-  deadlineMs: number;
+  readonly deadlineMs: number;
   /** The interval of a repeating timer; undefined if it runs once. */
   readonly intervalMs: number | undefined;
   /** Set while the timer waits for its suspended handler. Its own `deadlineMs` is then infinite. */
   readonly parked?: { readonly deadlineMs: number; readonly isSkipped: boolean };
+  /** Set while the timer waits at a limit, which `code` names. Its own `deadlineMs` is then that of the retry. */
+  readonly waiting?: { readonly dueMs: number; readonly code: string };
 }
 
 /** A timer and its index in the heap. */
 interface Slot {
-  readonly timer: Timer;
+  timer: Timer;
   index: number;
 }
 
@@ -32,6 +38,10 @@ export class Timers {
   length = 0;
   /** The approximate memory of the timers besides their payloads, in bytes. */
   overhead = 0;
+  /** The number of timers that wait at a limit, by name and error code. */
+  readonly waiting: Map<string, { readonly name: string; readonly code: string; count: number }> = new Map();
+  /** The repeating timer that `takeDue` has returned last. */
+  #repeated: Slot | undefined;
 
   get size(): number {
     return this.#heap.length;
@@ -56,6 +66,7 @@ export class Timers {
     }
     this.length += timer.payload.length;
     this.overhead += overheadOf(timer);
+    this.#countWaiting(timer, 1);
     this.#heap.push(slot);
     this.#up(slot);
   }
@@ -67,7 +78,7 @@ export class Timers {
     }
   }
 
-  /** Returns the next timer that is due, and removes it unless it repeats. */
+  /** Returns the next timer that is due. Removes it, or moves it to its next run if it repeats. */
   takeDue(nowMs: number): Timer | undefined {
     const slot = this.#heap[0];
     if (slot === undefined || slot.timer.deadlineMs > nowMs) {
@@ -78,11 +89,26 @@ export class Timers {
       this.#remove(slot);
     } else {
       // If several runs were missed while the cluster had no leader, the timer runs only once.
-      const missed = Math.floor((nowMs - timer.deadlineMs) / timer.intervalMs);
-      timer.deadlineMs += (missed + 1) * timer.intervalMs;
+      const { waiting, ...regular } = timer;
+      const dueMs = waiting?.dueMs ?? timer.deadlineMs;
+      const missed = Math.floor((nowMs - dueMs) / timer.intervalMs);
+      slot.timer = { ...regular, deadlineMs: dueMs + (missed + 1) * timer.intervalMs };
+      this.#countWaiting(timer, -1);
+      this.#repeated = slot;
       this.#down(slot);
     }
     return timer;
+  }
+
+  /** Schedules a retry of the timer that `takeDue` has just returned. One that repeats keeps its rhythm. */
+  retry(timer: Timer, code: string, nowMs: number): void {
+    const dueMs = timer.waiting?.dueMs ?? timer.deadlineMs;
+    let deadlineMs = nowMs + Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, Math.floor((nowMs - dueMs) / 2)));
+    if (timer.intervalMs !== undefined) {
+      deadlineMs = Math.min(deadlineMs, this.#repeated!.timer.deadlineMs);
+      this.#remove(this.#repeated!);
+    }
+    this.add({ ...timer, deadlineMs, waiting: { dueMs, code } });
   }
 
   /** Parks the next timer if it is due and has to wait. Returns whether it did. */
@@ -122,7 +148,17 @@ export class Timers {
     }
   }
 
+  #countWaiting({ name, waiting }: Timer, change: number): void {
+    if (waiting !== undefined) {
+      const key = `${waiting.code} ${name}`;
+      const entry = this.waiting.get(key) ?? { name, code: waiting.code, count: 0 };
+      entry.count += change;
+      entry.count === 0 ? this.waiting.delete(key) : this.waiting.set(key, entry);
+    }
+  }
+
   #remove(slot: Slot): void {
+    this.#countWaiting(slot.timer, -1);
     this.length -= slot.timer.payload.length;
     this.overhead -= overheadOf(slot.timer);
     if (slot.timer.key !== undefined) {
