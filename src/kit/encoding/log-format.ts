@@ -73,6 +73,8 @@ const FIRST_FORMATS = {
   singleValidation: 8,
   /** A timer whose handler meets a limit runs again later. Snapshots contain since when it has waited. */
   waitingTimers: 9,
+  /** Looking up a key that is too long, NaN or an invalid date finds no row, and a bound may have any length. */
+  unstorableKeys: 9,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;

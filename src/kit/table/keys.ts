@@ -16,6 +16,8 @@ import type { Key } from './page.ts';
 /** The maximum length of the encoded fields of a key, in bytes. */
 export const MAX_KEY_LENGTH = 1024;
 export const NULL: Key = '\x01';
+/** No stored field begins like this. */
+export const NO_VALUE: Key = '\0';
 /** Appended to whole fields, it sorts after every key that begins with them. */
 export const END: Key = '\xff';
 
@@ -47,6 +49,11 @@ export function encodeField(value: unknown): Key | undefined {
   }
   const time = type === '[object Date]' ? encodeField((value as Date).getTime()) : undefined;
   return time && `\x30${time}`;
+}
+
+/** Whether a value is NaN or an invalid date, which is what parsing bad input gives. */
+export function isUnordered(value: unknown): boolean {
+  return Number.isNaN(Object.prototype.toString.call(value) === '[object Date]' ? (value as Date).getTime() : value);
 }
 
 function encodeNumber(value: number): Key {

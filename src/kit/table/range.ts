@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { checkNames } from '../definition/mod.ts';
-import { hashOf, show } from '../encoding/mod.ts';
-import { END, MAX_KEY_LENGTH, NULL } from './keys.ts';
+import { hashOf, type LogRules, show } from '../encoding/mod.ts';
+import { END, isUnordered, MAX_KEY_LENGTH, NULL } from './keys.ts';
 import type { Key } from './page.ts';
 import { isRow } from './row-schema.ts';
 import type { Index, TableStore } from './store.ts';
@@ -31,6 +31,7 @@ export function rangeOf(
   store: TableStore,
   index: Index,
   options: unknown = {},
+  rules?: LogRules,
   defaultLimit: number = Infinity,
 ): Range {
   if (!isRow(options)) {
@@ -49,12 +50,15 @@ export function rangeOf(
   if (typeof limit !== 'number' || Math.floor(limit) !== limit || limit < 0) {
     throw invalidRange(store, `limit is ${show(limit)}; use an integer from 0`);
   }
-  const prefix = store.encodeKey(index, given);
+  const prefix = store.encodeKey(index, given, rules);
   // As in SQL, null is not less than anything: `lt: now` must not find the rows that never expire.
   const low = hasUpper && !hasLower ? prefix + NULL + END : prefix;
   const range: Range = { index, prefix, low, high: prefix + END, isReverse: Boolean(reverse), limit };
+  // NaN has no place in the order, so it is a mistake in a bound.
   const bound = (value: unknown, suffix: Key): Key | undefined =>
-    value === undefined ? undefined : store.extendKey(prefix, fields[given.length]!, value) + suffix;
+    value === undefined
+      ? undefined
+      : store.extendKey(prefix, fields[given.length]!, value, isUnordered(value) ? undefined : rules) + suffix;
   narrow(range, bound(gt, END), bound(lt, ''));
   narrow(range, bound(gte, ''), bound(lte, END));
   if (after !== undefined && after !== null) {

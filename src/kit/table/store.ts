@@ -2,7 +2,7 @@ import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
 import { hashOfFields, hasRule, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
-import { END, encodeField, MAX_KEY_LENGTH } from './keys.ts';
+import { END, encodeField, isUnordered, MAX_KEY_LENGTH, NO_VALUE } from './keys.ts';
 import { type Key, MAX_VALUE_LENGTH } from './page.ts';
 import { type Fields, isObject, type Row, RowCodec, type Shape } from './row-codec.ts';
 import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow, sampleRow } from './row-schema.ts';
@@ -92,21 +92,33 @@ export class TableStore implements TableSummary {
 
   /**
    * Encodes the first fields of a key.
+   * @param rules as for `extendKey`
    * @throws AeronError INVALID_KEY
    */
-  encodeKey({ fields }: IndexSpec, values: readonly unknown[]): Key {
+  encodeKey({ fields }: IndexSpec, values: readonly unknown[], rules?: LogRules): Key {
     let key = '';
     for (let i = 0; i < values.length; i++) {
-      key = this.extendKey(key, fields[i]!, values[i]);
+      key = this.extendKey(key, fields[i]!, values[i], rules);
     }
     return key;
   }
 
-  /** @throws AeronError INVALID_KEY */
-  extendKey(key: Key, field: string, value: unknown): Key {
+  /**
+   * @param rules those of a call that only searches for the key. One that cannot be stored then equals no stored one.
+   * @throws AeronError INVALID_KEY
+   */
+  extendKey(key: Key, field: string, value: unknown, rules?: LogRules): Key {
     const encoded = encodeField(value);
     if (encoded !== undefined && key.length + encoded.length <= MAX_KEY_LENGTH) {
       return key + encoded;
+    }
+    if (
+      rules !== undefined &&
+      hasRule(rules.format, 'unstorableKeys') &&
+      (encoded !== undefined || isUnordered(value))
+    ) {
+      // It differs from every stored key before the cut, so it keeps its place in their order.
+      return (key + (encoded ?? NO_VALUE)).slice(0, MAX_KEY_LENGTH + 1);
     }
     const what =
       typeof value === 'object' ? 'an object or invalid date' : typeof value === 'number' ? 'NaN' : typeof value;

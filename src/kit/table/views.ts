@@ -35,11 +35,11 @@ class IndexView {
   }
 
   scan(options?: unknown): Scan {
-    return new Scan(this.#store, this.#access, rangeOf(this.#store, this.#index, options));
+    return new Scan(this.#store, this.#access, rangeOf(this.#store, this.#index, options, this.#access.rules));
   }
 
   page(options?: unknown): TablePage<Row> {
-    const range = rangeOf(this.#store, this.#index, options, DEFAULT_PAGE_LIMIT);
+    const range = rangeOf(this.#store, this.#index, options, this.#access.rules, DEFAULT_PAGE_LIMIT);
     if (range.limit === 0) {
       throw invalidRange(this.#store, 'limit is 0; a page needs at least 1');
     }
@@ -51,7 +51,7 @@ class IndexView {
 
   count(options?: unknown): number {
     this.#access.check();
-    const range = rangeOf(this.#store, this.#index, options);
+    const range = rangeOf(this.#store, this.#index, options, this.#access.rules);
     const { tree } = this.#index;
     this.#access.onRead(range, false);
     return Math.min(range.limit, Math.max(0, tree.rankOf(range.high) - tree.rankOf(range.low)));
@@ -59,7 +59,12 @@ class IndexView {
 
   deleteRange(options?: Row): number {
     this.#access.checkWritable('tableRemovals');
-    return deleteRange(this.#store, this.#access, rangeOf(this.#store, this.#index, options), options);
+    return deleteRange(
+      this.#store,
+      this.#access,
+      rangeOf(this.#store, this.#index, options, this.#access.rules),
+      options,
+    );
   }
 
   [Symbol.iterator](): Scan {
@@ -184,8 +189,8 @@ export class TableView extends IndexView {
     this.#access.check();
     const key =
       primary.fields.length === 1 && !Array.isArray(given)
-        ? this.#store.extendKey('', primary.fields[0]!, given)
-        : this.#store.encodeKey(primary, valuesOf(this.#store, primary, given));
+        ? this.#store.extendKey('', primary.fields[0]!, given, this.#access.rules)
+        : this.#store.encodeKey(primary, valuesOf(this.#store, primary, given), this.#access.rules);
     if (!this.#access.ignoresReads) {
       this.#access.onRead({ index: primary, low: key, high: `${key}\0` }, readsRow);
     }

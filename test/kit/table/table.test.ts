@@ -81,6 +81,30 @@ describe('The rows of a table', () => {
     assert.throws(() => untyped.from([[1] as never]), { code: 'INVALID_ROW' });
   });
 
+  it('are not found by a key that cannot be stored, which fails in logs before format 9', () => {
+    const rows = shop().writable.orders;
+    rows.insert({ id: 10, owner: 'b'.repeat(1000) });
+    const long = ['b'.repeat(1100), '日'.repeat(400), 'b'.repeat(1e6), 2n ** 9000n, new Uint8Array(2000)];
+    for (const key of [...long, Number.NaN, new Date(Number.NaN)] as never[]) {
+      const prefix = { prefix: [key] as [string] };
+      assert.deepEqual(
+        [rows.get(key), rows.has(key), rows.delete(key), rows.byDue.get(key)],
+        [undefined, false, false, undefined],
+      );
+      assert.deepEqual(
+        [rows.byOwner.page(prefix).rows, rows.byOwner.count(prefix), rows.byOwner.deleteRange(prefix)],
+        [[], 0, 0],
+      );
+      assert.throws(() => rows.update(key, {}), { code: 'ROW_NOT_FOUND' });
+      assert.throws(() => new TrackedState({ orders: orders.from([]) }, 8).writable.orders.get(key), {
+        code: 'INVALID_KEY',
+      });
+    }
+    assert.deepEqual(ids(rows.byOwner.range({ lt: 'b'.repeat(1100) })), [0, 2, 4, 6, 8, 10]);
+    assert.deepEqual(ids(rows.byOwner.range({ gte: 'b'.repeat(1100) })), [1, 3, 5, 7, 9]);
+    assert.throws(() => rows.range({ gt: Number.NaN }), { code: 'INVALID_KEY' });
+  });
+
   it('can have any number of different fields, and the maximum length', () => {
     const given = Array.from({ length: 300 }, (_, id) => ({
       id,
