@@ -37,6 +37,13 @@ describe('A heap', () => {
     assert(heap.holds(91));
   });
 
+  it('is no longer full a few seconds after a small cleanup that suffices', () => {
+    const heap = new SmallHeap();
+    assert(heap.holds(84, 10));
+    const answers = Array.from({ length: 6 }, () => heap.holds(79));
+    assert.deepEqual([answers.at(-1), heap.collections], [false, 2]);
+  });
+
   it('is full earlier if a snapshot needs room', () => {
     const watch = new HeapWatch({ share: 0.6, limit: 100, collect() {} });
     watch.poll(0, { dataLength: 60, snapshotReserve: 35 });

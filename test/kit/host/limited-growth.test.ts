@@ -14,6 +14,7 @@ const notes = defineService({
   state: () => ({ texts: [] as string[] }),
   commands: {
     add: (state, text: string) => state.texts.push(text),
+    clear: (state) => state.texts.splice(0).length,
   },
 });
 
@@ -57,12 +58,16 @@ class Members {
     await this.#client.open();
   }
 
+  callLater(name: string, input?: unknown): Promise<string> {
+    this.world.run(SECOND_NS / 2);
+    return this.#client.call(++this.#sequence, [[name, input]], this.#sequence - 1);
+  }
+
   /** Adds a text each half second, until the answer is as expected. */
   async addUntil(expected: RegExp): Promise<void> {
     let answer = '';
     for (let attempt = 0; attempt < 10 && !expected.test(answer); attempt++) {
-      this.world.run(SECOND_NS / 2);
-      answer = await this.#client.call(++this.#sequence, [['add', 'x'.repeat(100)]], this.#sequence - 1);
+      answer = await this.callLater('add', 'x'.repeat(100));
     }
     assert.match(answer, expected);
   }
@@ -93,6 +98,17 @@ describe('members whose memory is nearly full', () => {
     members.restart(0.1);
     await members.open();
     await members.addUntil(ADDED);
+  });
+
+  it('accept data in the first call after a cleanup', async () => {
+    const members = new Members();
+    await members.open();
+    await members.addUntil(ADDED);
+    members.share = 0.95;
+    await members.addUntil(REFUSED);
+    await members.callLater('clear');
+    members.share = 0.1;
+    assert.match(await members.callLater('add', 'x'.repeat(100)), ADDED);
   });
 
   it('refuse data, whichever of them leads', async () => {

@@ -188,14 +188,17 @@ describe('the service of a leader', () => {
     member.work();
     assert.deepEqual([member.result('note', 'a'), member.commit()], [1, []]);
     useFormat(member, 2);
-    assert.deepEqual(
-      [member.result('note', 'long enough'), member.commit()],
-      [2, [{ kind: 'limitGrowth', isLimited: true }]],
-    );
+    assert.equal(member.result('note', 'long enough'), 2);
+    member.work();
+    member.work();
+    assert.deepEqual(member.takeOffers(), [{ kind: 'limitGrowth', isLimited: true }]);
+    // That offer was dropped.
+    member.work(1e9);
+    assert.deepEqual(member.commit(), [{ kind: 'limitGrowth', isLimited: true }]);
     assert.match(`${member.result('note', 'c')}`, /^MEMORY_FULL/);
     thread.heap.share = 0.5;
     member.work(1e9);
-    assert.deepEqual([member.result('add', 1), member.commit()], [1, [{ kind: 'limitGrowth', isLimited: false }]]);
+    assert.deepEqual(member.commit(), [{ kind: 'limitGrowth', isLimited: false }]);
     assert.deepEqual([member.result('note', 'c'), member.commit()], [3, []]);
   });
 

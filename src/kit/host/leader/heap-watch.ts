@@ -64,7 +64,10 @@ export class HeapWatch {
     const length = Math.max(1, data.dataLength);
     const change = Math.abs(length - this.#collectedLength);
     const isRoomy = nowNs < this.#roomyUntilNs && length - this.#measuredLength < UNMEASURED_LENGTH;
-    const isRecheck = this.isFull && this.#heap.streamedLength > 0 && nowNs - this.#collectedNs >= this.#recheckNs;
+    // A small cleanup may be enough, too.
+    const hasShrunk = length < (1 - CRITICAL_CHANGE) * this.#collectedLength;
+    const recheckNs = hasShrunk ? FIRST_RECHECK_NS : this.#heap.streamedLength > 0 ? this.#recheckNs : Infinity;
+    const isRecheck = this.isFull && nowNs - this.#collectedNs >= recheckNs;
     if (!isRecheck && (isRoomy || change <= CRITICAL_CHANGE * this.#collectedLength)) {
       return;
     }
@@ -79,7 +82,7 @@ export class HeapWatch {
     ) {
       this.#heap.collect();
       this.#collectedNs = nowNs;
-      this.#recheckNs = isRecheck ? 2 * this.#recheckNs : FIRST_RECHECK_NS;
+      this.#recheckNs = isRecheck ? 2 * recheckNs : FIRST_RECHECK_NS;
       this.#collectedLength = length;
       this.isFull = this.#heap.share + reserve > FULL;
     }

@@ -55,9 +55,13 @@ export class LeaderMessages {
     });
   }
 
-  limitGrowth(nowMs: number, isLimited: boolean): void {
-    this.#tell(nowMs, (buffer) =>
-      new LimitGrowthEncoder().wrapAndApplyHeader(buffer, 0, header).isLimited(isLimited ? 1 : 0),
+  /** Independent of the other messages, and harmless if it is logged twice. */
+  limitGrowth(isLimited: boolean): void {
+    const buffer = AtomicBuffer.allocate(MAX_LENGTH);
+    this.#offer(
+      buffer,
+      0,
+      new LimitGrowthEncoder().wrapAndApplyHeader(buffer, 0, header).isLimited(isLimited ? 1 : 0).limit,
     );
   }
 
@@ -97,7 +101,7 @@ export class LeaderMessages {
       // makes as the leader. It drops this one, because the log has it already.
       this.#offer(buffer, offset, length);
     }
-    if (kind !== 'expireData') {
+    if (kind !== 'expireData' && kind !== 'limitGrowth') {
       this.#offeredMs = -Infinity;
     }
     return true;

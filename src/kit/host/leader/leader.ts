@@ -1,3 +1,4 @@
+import { SECOND_NS } from '../../../agrona/internal.ts';
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { READ_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
@@ -35,6 +36,7 @@ export class Leader {
   /** False for a service without background work. */
   #isPolled = false;
   #placement: Placement = 'anywhere';
+  #offeredLimit: { readonly isFull: boolean; readonly repeatNs: number } | undefined;
 
   constructor(parts: HostParts, heap = parts.thread?.heap, watchdog?: () => RunWithin) {
     const { cluster, program, thread } = parts;
@@ -119,6 +121,7 @@ export class Leader {
   poll(nowNs: number): number {
     this.#isPolled = true;
     this.#heap?.poll(nowNs, this.#p.upgrade.core);
+    this.#limitGrowth(nowNs);
     return this.#pollWatches(nowNs) + (this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0);
   }
 
@@ -133,20 +136,19 @@ export class Leader {
     this.followers.clear();
   }
 
-  /** Sends published messages. While memory is nearly full, makes all members refuse calls that add data. */
-  afterEntry({ isLeader, nowMs }: LogEntry): void {
-    const { topics, isGrowthLimited, format, service } = this.#p.upgrade.core;
+  /** Sends published messages. */
+  afterEntry({ isLeader }: LogEntry): void {
+    const { topics, service } = this.#p.upgrade.core;
     this.followers.maxTopics = service.limits.maxTopics;
     const published = topics.takePublished();
     if (isLeader) {
       this.reads.enable();
+      if (!this.#isPolled) {
+        this.#limitGrowth(this.#p.cluster.aeron.context.platform.clock.nanoTime());
+      }
       if (!this.watches.isEmpty) {
         this.watches.onPublished(published);
         while (!this.#isPolled && this.#pollWatches(this.#p.cluster.aeron.context.platform.clock.nanoTime()) > 0) {}
-      }
-      const isFull = this.#heap?.isFull === true;
-      if (isFull !== isGrowthLimited && format > 1) {
-        this.messages.limitGrowth(nowMs, isFull);
       }
       this.followers.publish(published, topics);
     }
@@ -162,6 +164,21 @@ export class Leader {
           this.egress.sendResumeFrom(id, applied + 1, session);
         }
       }
+    }
+  }
+
+  /** While memory is nearly full, makes all members refuse calls that add data. The limit begins and ends without a call. */
+  #limitGrowth(nowNs: number): void {
+    const { cluster, role, upgrade } = this.#p;
+    const { core } = upgrade;
+    const isFull = this.#heap?.isFull === true;
+    if (isFull === core.isGrowthLimited || core.format === 1 || cluster.role !== ClusterRole.LEADER || !role.isMember) {
+      return;
+    }
+    // The consensus module may drop the offer, so it is repeated until it appears in the log.
+    if (this.#offeredLimit?.isFull !== isFull || nowNs >= this.#offeredLimit.repeatNs) {
+      this.#offeredLimit = { isFull, repeatNs: nowNs + SECOND_NS };
+      answerLater(cluster, () => this.messages.limitGrowth(isFull));
     }
   }
 
