@@ -12,6 +12,8 @@ export interface Follower {
   push(number: number, message: unknown): boolean;
   hasRoom(): boolean;
   miss(gap: TopicGap): void;
+  /** Called in place of `push` for a message that the access rule withholds. */
+  pass?(number: number): void;
   /** Called when a follower that wants only new messages has got its `number`. */
   start?(after: number): void;
   /** Called when the follower's place did not belong to the topic, and it continues after another number. */
@@ -271,5 +273,9 @@ function deliver(
 
 /** @param wrapped `[message]`, or `[]` if the access rule withholds it */
 function pushVisible(follower: Follower, number: number, wrapped: unknown): boolean {
-  return (wrapped as unknown[]).every((message) => follower.push(number, message));
+  const visible = wrapped as unknown[];
+  if (visible.length === 0) {
+    follower.pass?.(number);
+  }
+  return visible.every((message) => follower.push(number, message));
 }

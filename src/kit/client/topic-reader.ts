@@ -3,6 +3,8 @@ import {
   cursorOf,
   type Following,
   type FollowOptions,
+  ON_PASSED,
+  type PassOptions,
   parseCursor,
   resetError,
   type TopicGap,
@@ -33,8 +35,10 @@ export class TopicReader implements Following<unknown>, Follower {
   readonly user: FollowOptions['user'];
   #items: Item[] = [];
   #place: Pick<Item, 'number' | 'timeline'> | undefined;
+  /** The place after the withheld messages that follow the last item. */
+  #passed: Pick<Item, 'number' | 'timeline'> | undefined;
   #lastRead: number | undefined;
-  readonly #options: FollowOptions;
+  readonly #options: FollowOptions & PassOptions;
   readonly #maxQueued: number;
   readonly #maxLength: number;
   #length = 0;
@@ -101,10 +105,16 @@ export class TopicReader implements Following<unknown>, Follower {
     const item = { kind: 'gap', number: gap.to, timeline: this.timeline, gap } as const;
     if (last?.kind === 'gap') {
       // While the queue is full, each new message pushes another one out of the history.
-      this.#items[this.#items.length - 1] = { ...item, gap: { ...gap, from: last.gap.from } };
+      this.#items.pop();
+      this.#add({ ...item, gap: { ...gap, from: last.gap.from } });
     } else {
       this.#add(item);
     }
+  }
+
+  pass(number: number): void {
+    this.#passed = { number, timeline: this.timeline };
+    this.#wake();
   }
 
   start(number: number): void {
@@ -135,6 +145,11 @@ export class TopicReader implements Following<unknown>, Follower {
       for (;;) {
         signal?.throwIfAborted();
         const item = this.#take();
+        if (item === undefined && this.#passed !== undefined) {
+          [this.#place, this.#passed] = [this.#passed, undefined];
+          await this.#options[ON_PASSED]?.(this.#place.number);
+          continue;
+        }
         if (item === undefined) {
           if (this.#end !== undefined) {
             if (this.#end.reason !== undefined) {
@@ -196,6 +211,7 @@ export class TopicReader implements Following<unknown>, Follower {
   }
 
   #add(item: Item): void {
+    this.#passed = undefined;
     this.#items.push(item);
     this.#wake();
   }

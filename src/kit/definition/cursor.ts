@@ -9,6 +9,14 @@ interface Cursor {
   readonly timeline: string | undefined;
 }
 
+/** The key of an internal option of `follow`. */
+export const ON_PASSED: unique symbol = Symbol.for('aeron-ts.on-passed');
+
+export interface PassOptions {
+  /** Called when the cursor has moved over withheld messages, up to this number. The iteration waits for the promise. */
+  readonly [ON_PASSED]?: (number: number) => Promise<void>;
+}
+
 const CURSOR = /^(\d{1,16})(?:~([\w.-]{1,100}))?$/;
 
 export function cursorOf(number: number, timeline: string | undefined): string {

@@ -12,7 +12,7 @@ export { CallError } from './call-error.ts';
 export { CALL_NAMES, type WithCallNames } from './call-names.ts';
 export { type CallSignal, isLightMethod, type LightCallOptions, lightMethod } from './call-signal.ts';
 export { isNameOfClient } from './check-definition.ts';
-export { cursorOf, parseCursor, resetError } from './cursor.ts';
+export { cursorOf, ON_PASSED, type PassOptions, parseCursor, resetError } from './cursor.ts';
 export { callDeadlineMs } from './deadline.ts';
 export { defineService } from './define-service.ts';
 export {

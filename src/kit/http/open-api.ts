@@ -167,7 +167,7 @@ function topicOperation(name: string): object {
     responses: {
       200: {
         description:
-          'Server-sent events: one without a name for each message, `start` at the beginning, `gap` for missed messages, `reset` after a restore.',
+          'Server-sent events: one without a name for each message, `start` at the beginning, `cursor` after withheld messages, `gap` for missed messages, `reset` after a restore.',
         content: { 'text/event-stream': { schema: { type: 'string' } } },
       },
       503: response('Unavailable'),

@@ -1,4 +1,12 @@
-import { CallError, type Following, Rejection, WATCH } from '../definition/mod.ts';
+import {
+  CallError,
+  type Following,
+  type FollowOptions,
+  ON_PASSED,
+  type PassOptions,
+  Rejection,
+  WATCH,
+} from '../definition/mod.ts';
 import type { EventType, GatewayFrame, Subscribe } from '../wire/mod.ts';
 import { toJson } from '../wire/mod.ts';
 import type { Login } from './authentication.ts';
@@ -38,7 +46,7 @@ export async function relay(
   }
   const send = (event: EventType, number: number | string, value: unknown) =>
     sink.send(event, value, messages.cursor ?? `${number}`);
-  const messages: Following<unknown> = client.follow(name, {
+  const options: FollowOptions & PassOptions = {
     after,
     maxQueued: MAX_QUEUED,
     maxQueuedLength: MAX_QUEUED_LENGTH,
@@ -48,7 +56,13 @@ export async function relay(
     onStart: (number) => send('start', number, number),
     onGap: (gap) => send('gap', gap.to, gap),
     onReset: (reset) => send('reset', reset.to, reset),
-  });
+    // Otherwise, the cursor of a reader who may see none of the new messages would leave the history.
+    [ON_PASSED]: (number) => {
+      send('cursor', number, number);
+      return sink.ready();
+    },
+  };
+  const messages: Following<unknown> = client.follow(name, options);
   for await (const message of messages) {
     send('message', messages.lastNumber!, message);
     await sink.ready();

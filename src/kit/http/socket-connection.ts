@@ -340,7 +340,7 @@ export class SocketConnection implements Requester {
         send: (type, value, cursor) => {
           const length = signal.aborted ? 0 : this.#send({ type, id, cursor, value });
           subscription.credit = type === 'value' ? 0 : subscription.credit - length;
-          if (type === 'message' && subscription.credit <= 0) {
+          if ((type === 'message' || type === 'cursor') && subscription.credit <= 0) {
             this.#send({ type: 'paused', id });
           }
         },

@@ -35,7 +35,7 @@ export type ClientFrame =
   | { readonly type: 'next' | 'stop'; readonly id: number };
 
 /** After 'value' and 'paused', a subscription on a WebSocket waits for 'next'. */
-export type EventType = 'message' | 'start' | 'gap' | 'reset' | 'paused' | 'value';
+export type EventType = 'message' | 'start' | 'cursor' | 'gap' | 'reset' | 'paused' | 'value';
 
 export interface GatewayFrame {
   readonly type: EventType | 'ready' | 'heartbeat' | 'result' | 'error';

@@ -62,6 +62,19 @@ describe('a reader of a topic', () => {
     assert.deepEqual(topics.takeFollow(), { topic: 'news', number: 3 });
   });
 
+  it('moves its cursor over withheld messages only when those before them have been processed', async () => {
+    const own = reader({ after: 0 });
+    own.push(1, 'mine');
+    own.pass(2);
+    const messages = own[Symbol.asyncIterator]();
+    await messages.next();
+    own.pass(3);
+    assert.equal(own.cursor, '1');
+    own.finish(undefined);
+    await messages.next();
+    assert.deepEqual([own.cursor, own.lastNumber], ['3', 1]);
+  });
+
   it('refuses options that are not numbers of messages', () => {
     for (const options of [
       { after: -1 },

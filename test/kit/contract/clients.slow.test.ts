@@ -54,6 +54,23 @@ for (const kind of CLIENTS) {
         assert.equal(Math.round((Date.now() - (ada.lostAtMs() ?? startMs)) / 1000), kind === 'connect' ? 4 : 3);
       }));
 
+    it('moves its cursor over the messages of other users, so that it resumes without a gap', () =>
+      play(5, 1, async ({ device, direct, sleep }) => {
+        const ada = await device(kind);
+        const inbox = ada.follow();
+        const first = inbox[Symbol.asyncIterator]().next();
+        await sleep(200);
+        for (let i = 0; i < 20; i++) {
+          await direct.notify('bob');
+        }
+        await sleep(200);
+        const resumed = ada.follow(inbox.cursor)[Symbol.asyncIterator]().next();
+        ada.web.cut();
+        await sleep(200);
+        await direct.notify('ada');
+        assert.deepEqual([(await first).value, (await resumed).value], ['ada', 'ada']);
+      }));
+
     it('keeps a watch through outages, a failover and a deploy, and ends it when access is refused', () =>
       play(4, 3, async ({ device, deploy, failOver, sleep, shows, ends }) => {
         const ada = await device(kind, { giveUpAfter: '5s' });

@@ -10,7 +10,7 @@ import { Web } from './web.ts';
 
 export type Orders = Service<
   unknown,
-  { buy(state: unknown, item: string): number; ban(): void },
+  { buy(state: unknown, item: string): number; ban(): void; notify(state: unknown, to: string): void },
   { orders(): string[]; fee(): number; me(): string }
 >;
 export const CLIENTS = ['connect', 'httpClient', 'socketClient'] as const;
@@ -28,8 +28,10 @@ const ordersRelease = (fee: number) =>
       migrate: { 1: () => ({ orders: [], banned: [] }) },
       commands: {
         buy: { access: 'anyone', handle: (state, item, ctx) => state.orders.push(ctx.user?.id + ': ' + item) },
+        notify: { access: 'anyone', handle: (_, to, ctx) => ctx.publish('inbox', to) },
         ban: { access: 'user', handle: (state, _, ctx) => void state.banned.push(ctx.user.id) },
       },
+      topics: { inbox: { history: 8, access: 'user', when: (_, to, ctx) => to === ctx.user.id } },
       queries: {
         orders: { access: 'anyone', handle: (state) => state.orders },
         fee: { access: 'anyone', handle: fee },
@@ -160,6 +162,7 @@ async function setUp({ site, open }: ReturnType<typeof releaseSite>) {
       buy: (item: string, how?: CallOptions) => client.buy(item, { ...how, ...as() }),
       ban: () => client.ban(undefined, as()),
       orders: () => client.orders(undefined, as()),
+      follow: (after?: string) => client.follow('inbox', { ...(after !== undefined && { after }), ...as() }),
       /** Keeps the values of a query, and the error that ends it. */
       watch(name: 'orders' | 'fee' | 'me') {
         const seen: { values: unknown[]; end?: unknown } = { values: [] };
