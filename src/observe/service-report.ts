@@ -28,13 +28,25 @@ const SHAPE: ServiceReport = {
   topics: [{ name: '', followers: 0, ...COUNTED }],
   clients: [{ name: '', connections: 0, ...COUNTED, ...TIME_USE }],
   suspended: [''],
+  waitingTimers: [{ name: '', code: '', count: 0 }],
+  failedTimers: [{ name: '', code: '', count: 0, lastMs: 0 }],
   effects: {
     pausedBy: '',
     kinds: [{ name: '', waiting: 0, running: 0, gaveUp: 0, maxPending: 0, oldestMs: 0, lacksWorker: false, kept: 0 }],
     listed: [{ key: '', name: '', status: '', attempts: 0, position: 0, error: '', isKept: false }],
   },
 };
-const OPTIONAL = new Set(['suspended', 'effects', 'pausedBy', 'kept', 'isKept', 'timeNs', 'timeShare']);
+const OPTIONAL = new Set([
+  'suspended',
+  'waitingTimers',
+  'failedTimers',
+  'effects',
+  'pausedBy',
+  'kept',
+  'isKept',
+  'timeNs',
+  'timeShare',
+]);
 
 /** Reads the report of the service in a process. Returns undefined if there is none, or if the file is damaged. */
 export function readServiceReport({ files }: Platform, path: string, pid: number): ServiceReport | undefined {

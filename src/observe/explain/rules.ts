@@ -29,7 +29,7 @@ import {
 } from './member-rules.ts';
 import { findBrokenLinks, findUnreachableMembers, findWrongEndpoints } from './network-rules.ts';
 import type { Rule } from './rule.ts';
-import { findBusyServices, findSlowServices, findSuspendedHandlers } from './service-rules.ts';
+import { findBusyServices, findFailedTimers, findSlowServices, findSuspendedHandlers } from './service-rules.ts';
 
 /**
  * All that `aeron doctor`, `aeron explain` and the console can find. Causes precede their effects. A rule also finds the
@@ -78,6 +78,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'clock jump', severity: 'warning', inCluster: findClockJump },
   { cause: 'detached standby', severity: 'warning', onMachine: findDetachedStandbys },
   { cause: 'suspended handler', severity: 'warning', topic: 'service', inCluster: findSuspendedHandlers },
+  { cause: 'failed timers', severity: 'warning', topic: 'service', inCluster: findFailedTimers },
   { cause: 'paused effects', severity: 'warning', topic: 'service', inCluster: findPausedEffects },
   { cause: 'failed effects', severity: 'warning', topic: 'service', inCluster: findFailedEffects },
   { cause: 'kept outcomes', severity: 'warning', topic: 'service', inCluster: findKeptOutcomes },

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { type ConsoleView, patched } from '../../../src/console/view/mod.ts';
-import { connect, runEffects } from '../../../src/kit/mod.ts';
+import { connect, defineService, runEffects } from '../../../src/kit/mod.ts';
 import { serve } from '../../kit/bundled-serve.ts';
 import { till } from '../../kit/effects/till.ts';
 import { MemberProcesses } from '../../kit/member-processes.ts';
@@ -45,10 +45,10 @@ class Tools {
 
   /** Checks that all three tools show a finding with the same advice, and that none does after the remedy. */
   async check(cause: (typeof SERVED_CAUSES)[number], sentence: RegExp, remedy: (advice: string) => Promise<unknown>) {
-    const [advice] = await this.#untilConsoleShows(sentence, 1);
+    const [advice] = await this.untilConsoleShows(sentence, 1);
     assert.deepEqual(await this.#adviceOfCommands(cause), [advice, advice]);
     await remedy(advice!);
-    await this.#untilConsoleShows(sentence, 0);
+    await this.untilConsoleShows(sentence, 0);
     assert.deepEqual(await this.#adviceOfCommands(cause), [undefined, undefined]);
   }
 
@@ -62,7 +62,7 @@ class Tools {
     );
   }
 
-  async #untilConsoleShows(sentence: RegExp, count: number): Promise<string[]> {
+  async untilConsoleShows(sentence: RegExp, count: number): Promise<string[]> {
     this.#url ??= this.place
       .aeron(['console', '--listen', '127.0.0.1:0', this.cluster.dir])
       .line(/^The console is at /, PATIENCE_MS);
@@ -116,6 +116,38 @@ describe('The commands doctor, explain and console show the same finding until i
       [1, 'paid'],
       [2, 'paid'],
     ]);
+  });
+
+  it('for timers', async (test) => {
+    const tools = new Tools(test, 1);
+    const { members, dir } = tools.cluster;
+    const notes = defineService({
+      name: 'notes',
+      limits: { maxStateLength: 20_000 },
+      state: () => ({ text: '' }),
+      timers: {
+        extend(state, length: number) {
+          state.text += 'x'.repeat(length);
+        },
+      },
+      commands: {
+        write(state, length: number) {
+          state.text = 'x'.repeat(length);
+        },
+        extendSoon: (_state, length: number, context) => context.after(1, 'extend', length),
+      },
+    });
+    await using _member = await serve(notes, { member: 0, members, dir });
+    await using client = await connect<typeof notes>({ members });
+    await client.write(15_000);
+    await client.extendSoon(10_000);
+    const waits = /^1 run of timer 'extend' of service 'notes' failed with STATE_TOO_LARGE, and will be retried/;
+    await tools.check('failed timers', waits, (advice) => {
+      assert.match(advice, /^Make room/);
+      return client.write(0);
+    });
+    await client.extendSoon(-1);
+    await tools.untilConsoleShows(/^1 run of timer 'extend' .* HANDLER_FAILED, and will not be retried/, 1);
   });
 
   it('for a release that hangs', async (test) => {

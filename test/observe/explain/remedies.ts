@@ -28,6 +28,7 @@ export const SERVED_CAUSES = [
   'failed effects',
   'kept outcomes',
   'missing worker',
+  'failed timers',
   'busy service',
   'suspended handler',
   'refused datagram',

@@ -4,12 +4,16 @@ import type { ClientSession, Cluster } from '../../../cluster/service/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import { type AnyService, Rejection, versionsOf } from '../../definition/mod.ts';
 import { type CallBatch, decode, EFFECTS, OutcomeCode } from '../../encoding/mod.ts';
+import { unitsPerMs } from '../cluster-timers.ts';
 import type { KnownMembers } from '../divergence/known-members.ts';
 import type { Followers } from '../leader/followers.ts';
 import type { CallObserver } from '../machine/call-observer.ts';
 import { reportOutbox } from '../machine/outbox-report.ts';
+import { failureCodeOf } from '../machine/outcome-encoding.ts';
+import type { OutcomeList } from '../machine/outcome-list.ts';
 import { sampledLength } from '../machine/sampled-length.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
+import type { Timer } from '../machine/timers.ts';
 import { ClientStatistics } from './client-statistics.ts';
 import { HandlerStatistics } from './handler-statistics.ts';
 import { handlersOf } from './handlers-of.ts';
@@ -30,6 +34,7 @@ export class Statistics implements CallObserver {
   readonly #members: KnownMembers;
   readonly #handlers = new Map<string, HandlerStatistics>();
   readonly #topics = new Map<string, Tally>();
+  readonly #failedTimers: Map<string, NonNullable<ServiceReport['failedTimers']>[number]> = new Map();
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   #running: HandlerStatistics | undefined;
@@ -86,6 +91,16 @@ export class Statistics implements CallObserver {
     if (error !== undefined) {
       const code: unknown = Rejection.is(error) || AeronError.is(error) ? error.code : 'HANDLER_FAILED';
       statistics.addRejection(typeof code === 'string' ? code : typeof code);
+    }
+  }
+
+  onTimer({ name }: Timer, outcomes: OutcomeList, willRetry: boolean): void {
+    const code = willRetry ? undefined : failureCodeOf(outcomes.at(0));
+    // An operator has asked for a skip.
+    if (code !== undefined && code !== 'CALL_SKIPPED') {
+      const count = (this.#failedTimers.get(name)?.count ?? 0) + 1;
+      const lastMs = Number(this.#cluster.time / unitsPerMs(this.#cluster));
+      this.#failedTimers.set(name, { name, code, count, lastMs });
     }
   }
 
@@ -150,6 +165,8 @@ export class Statistics implements CallObserver {
       clients: this.clients.report(nowNs),
       ...(effects && { effects }),
       ...(suspended && { suspended }),
+      ...(core.timers.waiting.size > 0 && { waitingTimers: [...core.timers.waiting.values()] }),
+      ...(this.#failedTimers.size > 0 && { failedTimers: [...this.#failedTimers.values()] }),
     };
   }
 
