@@ -123,6 +123,7 @@ export class User {
     const stage = this.#stage;
     const { seenVersion, model } = stage;
     const length = this.#draw.pick(this.#lengths);
+    const commandsBefore = this.#number;
     try {
       const { version, summary, text } = await this.#client.read(length);
       stage.seenVersion = Math.max(stage.seenVersion, version);
@@ -132,8 +133,10 @@ export class User {
         assert.equal(text, textOf(length));
       });
     } catch (error) {
-      const { code } = error as CallError;
-      const isExpected = code === 'RESULT_TOO_LONG' ? length > 3000 : this.#mayBreakOff(code);
+      const { code, message } = error as CallError;
+      // A query whose reply was lost cannot run again after a later command of its client.
+      const isOvertaken = code === 'QUERY_FAILED' && /reply .* was lost/.test(message) && this.#number > commandsBefore;
+      const isExpected = code === 'RESULT_TOO_LONG' ? length > 3000 : isOvertaken || this.#mayBreakOff(code);
       assert(isExpected, error as Error);
     }
   }
