@@ -15,7 +15,7 @@ import {
 import { Story } from '../../../src/simulation/story.ts';
 import type { SuiteOptions } from '../../../src/simulation/suite.ts';
 import { Model } from './model.ts';
-import { defineNotebook, type Observer, type Release, summaryOf } from './notebook.ts';
+import { defineNotebook, type Job, type Observer, type Release, summaryOf } from './notebook.ts';
 import { Operator } from './operator.ts';
 import { CLEAR, type Stage, User } from './user.ts';
 
@@ -27,6 +27,7 @@ export const FAULTS = [
   ...(['clients cut off', 'answers lost', 'upgrade', 'rollout', 'shrink'] as const),
 ];
 export type Fault = (typeof FAULTS)[number];
+export const LIMIT_FAULTS = ['memory full', 'state full'] as const;
 /** The virtual time within which users must be done, and within which all must be well after the last fault. */
 const PATIENCE_NS = 300 * SECOND_NS;
 const RECOVERY_MS = 30_000;
@@ -47,6 +48,8 @@ export interface KitScenario {
   readonly faults: readonly Fault[];
   /** Faults that come first, in this order, however soon the users would be done. */
   readonly due: readonly Fault[];
+  /** Limits that are reached one after the other, beside the faults. The state fills only if its version has a tight limit. */
+  readonly limitFaults: ReadonlyArray<(typeof LIMIT_FAULTS)[number]>;
   /** The longest time between two requests to hand the leadership over; 0 if there are none. */
   readonly handOverMs: number;
   /** The first version of the service, and those that upgrades bring. */
@@ -74,6 +77,7 @@ export class KitRun implements Stage {
   readonly #operator: Operator;
   /** While it is set, users continue beyond their number of acts. */
   #isFaultDue = false;
+  #isMemoryFull = false;
   #failure: unknown;
 
   constructor(scenario: KitScenario, options: SuiteOptions) {
@@ -157,21 +161,64 @@ export class KitRun implements Stage {
       Promise.all(users.map(work)).then(() => (isOver = true)),
       this.#disturb(() => isOver),
       this.#handOver(() => isOver),
+      this.#reachLimits(() => newUser('filler')),
     ]);
 
     await this.#untilSwitched();
+    await this.#until('the memory limit ends', () => this.#services.every(({ core }) => !core.isGrowthLimited));
     const [last] = users as [User];
-    // A timer can set one that repeats.
-    const hasRepeating = () => this.model.data.timers.some(({ intervalMs }) => intervalMs !== undefined);
-    for (let calmMs = 0; calmMs === 0 || this.model.data.timers.length > 0; calmMs += 100) {
-      assert(calmMs < TIMERS_MS, `timers do not expire: ${this.model.data.timers.map(({ job }) => job.id)}`);
-      while (!(await last.work(hasRepeating() ? CLEAR : []))) {}
-      await this.sleep(100);
-    }
+    await this.#untilTimersHaveRun(last);
     while (!(await last.work([]))) {}
     await this.#until('all followers have read all messages', () => users.every(({ hasReadAll }) => hasReadAll));
     for (const check of this.#checks) {
       check();
+    }
+  }
+
+  /** A timer that can never fit stays, so one that waits at a limit only has to be retried. */
+  async #untilTimersHaveRun(user: User): Promise<void> {
+    const timers = () => this.model.data.timers;
+    const refused = timers().filter(({ refusedMs }) => refusedMs !== undefined);
+    const limitMs = TIMERS_MS + Math.max(0, ...refused.map((each) => (each.refusedMs! - each.deadlineMs) / 2));
+    // A timer can set one that repeats.
+    const hasRepeating = () => timers().some(({ intervalMs }) => intervalMs !== undefined);
+    const owed = () => timers().filter((timer) => timer.refusedMs === undefined || refused.includes(timer));
+    for (let calmMs = 0; calmMs === 0 || hasRepeating() || owed().length > 0; calmMs += 100) {
+      assert(calmMs < limitMs, `timers do not expire: ${owed().map(({ job }) => job.id)}`);
+      while ((calmMs === 0 || hasRepeating()) && !(await user.work(hasRepeating() ? CLEAR : []))) {}
+      await this.sleep(100);
+    }
+  }
+
+  /** Sets a timer that needs room, adds ballast until that is refused, and removes it after the timer was due. */
+  async #reachLimits(newUser: () => User): Promise<void> {
+    const { seed, limitFaults } = this.#scenario;
+    if (limitFaults.length === 0) {
+      return;
+    }
+    const draw = Draw.seeded(seed, 'limits');
+    const user = newUser();
+    await user.connect();
+    const keys = Array.from({ length: 10 }, (_, i) => `ballast ${i}`);
+    for (const [index, fault] of limitFaults.entries()) {
+      await this.sleep(draw.magnitude(20, 2000));
+      this.visit(`fault: ${fault}`);
+      this.tell(fault);
+      this.#isMemoryFull = fault === 'memory full';
+      this.model.mayLackMemory ||= this.#isMemoryFull;
+      const job: Job = {
+        id: `timer ${index} of filler`,
+        steps: [{ what: 'write', key: '1', length: 3000 }],
+        length: 1,
+      };
+      await user.work([{ what: 'after', ms: 800, job }]);
+      for (let i = 0; i < keys.length && (await user.work([{ what: 'write', key: keys[i]!, length: 2500 }])); i++) {
+        await this.sleep(50);
+      }
+      await this.sleep(draw.between(800, 2000));
+      this.tell(`${fault} is over`);
+      this.#isMemoryFull = false;
+      while (!(await user.work(keys.map((key) => ({ what: 'erase', key }))))) {}
     }
   }
 
@@ -372,6 +419,24 @@ export class KitRun implements Stage {
     const thread = this.#scenario.hasCopies
       ? new SimulatedThread(this.#draw.fork('copies'), nowNs, () => service)
       : undefined;
+    const share = () => (this.#isMemoryFull ? 0.99 : 0.6);
+    const heap = {
+      get share() {
+        return share();
+      },
+      collect() {},
+    };
+    // As with tables, the memory can be freed without a change of the data.
+    Object.defineProperty(heap, 'streamedLength', { get: () => 1, set() {} });
+    const onEnd = (error: unknown) => {
+      try {
+        if (AeronError.is(error) && ['MEMORY_FULL', 'STATE_TOO_LARGE'].includes(error.code)) {
+          this.model.onRefused(error.code);
+        }
+      } catch (failure) {
+        this.fail(failure);
+      }
+    };
     const service: KitService = new (class extends KitService {
       override onStart(...parameters: Parameters<KitService['onStart']>): void {
         [cluster] = parameters;
@@ -383,7 +448,7 @@ export class KitRun implements Stage {
         const [session, , buffer, offset, length] = parameters;
         onMessage(session === undefined ? decodeMessage(buffer, offset, length)?.kind : undefined);
       }
-    })(program!, this.members, thread);
+    })(program!, this.members, thread, { heap, observers: [{ onEnd }] });
     this.#services[id] = service;
     return service;
   }

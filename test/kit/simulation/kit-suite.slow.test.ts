@@ -9,6 +9,10 @@ describe('a service of the kit under faults does what its model does', () => {
     await passes(kitSuite, 11, 'fault: upgrade', 'fault: answers lost');
   });
 
+  it('with timers that wait while the memory and the state are full', async () => {
+    await passes(kitSuite, 24, 'timer: waits at MEMORY_FULL', 'timer: waits at STATE_TOO_LARGE', 'timer: retried');
+  });
+
   it('through a failover, with a state that reaches its limit', async () => {
     await passes(kitSuite, 39, 'fault: kill', 'outcome: STATE_TOO_LARGE');
   });

@@ -1,9 +1,16 @@
 import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
 import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
-import { FAULTS, type Fault, KitRun, type KitScenario } from './kit-run.ts';
+import { FAULTS, type Fault, KitRun, type KitScenario, LIMIT_FAULTS } from './kit-run.ts';
 import type { Release } from './notebook.ts';
 
-const FAILURES = ['HANDLER_FAILED', 'RESULT_TOO_LONG', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS', 'TOO_MANY_TOPICS'];
+const FAILURES = [
+  'HANDLER_FAILED',
+  'MEMORY_FULL',
+  'RESULT_TOO_LONG',
+  'STATE_TOO_LARGE',
+  'TOO_MANY_TIMERS',
+  'TOO_MANY_TOPICS',
+];
 
 /** Services of the kit in whole clusters. Its users wait for promises, so a run is asynchronous, unlike those of other suites. */
 export const kitSuite = suiteOf(
@@ -24,7 +31,9 @@ function suiteOf(name: string, description: string, scenarioOf: (seed: number) =
     name,
     description,
     visitable: [
-      ...FAULTS.map((fault) => `fault: ${fault}`),
+      ...[...FAULTS, ...LIMIT_FAULTS].map((fault) => `fault: ${fault}`),
+      ...['MEMORY_FULL', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS'].map((code) => `timer: waits at ${code}`),
+      'timer: retried',
       ...['handOver', 'removeMember', 'addMember'].map((change) => `change: ${change}`),
       ...['command', 'timer', 'NO', ...FAILURES].map((outcome) => `outcome: ${outcome}`),
       ...['CANCELLED', 'CLOSED', 'CLIENT_FORGOTTEN', 'RESULT_FORGOTTEN'].map((code) => `call: ${code} unknown`),
@@ -69,10 +78,11 @@ async function play(scenario: KitScenario, options: SuiteOptions): Promise<SeedO
 }
 
 function simpler(scenario: KitScenario): KitScenario[] {
-  const { users, acts, faults, due, handOverMs } = scenario;
+  const { users, acts, faults, due, limitFaults, handOverMs } = scenario;
   return [
     ...withoutOne(faults).map((fewer) => ({ ...scenario, faults: fewer })),
     ...withoutOne(due).map((fewer) => ({ ...scenario, due: fewer })),
+    ...withoutOne(limitFaults).map((fewer) => ({ ...scenario, limitFaults: fewer })),
     ...(handOverMs > 0 ? [{ ...scenario, handOverMs: 0 }] : []),
     ...(users > 1 ? [{ ...scenario, users: users >> 1 }] : []),
     ...(acts > 1 ? [{ ...scenario, acts: acts >> 1 }] : []),
@@ -83,6 +93,7 @@ function drawScenario(seed: number): KitScenario {
   const draw = Draw.seeded(seed, 'kit');
   const users = draw.magnitude(1, 12);
   const faults = draw.some(FAULTS, draw.between(0, FAULTS.length));
+  const limits = Draw.seeded(seed, 'limit faults');
   return {
     seed,
     members: draw.pick([1, 3, 3]),
@@ -93,6 +104,7 @@ function drawScenario(seed: number): KitScenario {
     faults,
     // Many runs have time for only one or two faults.
     due: faults.includes('rollout') && draw.chance(0.5) ? ['rollout'] : [],
+    limitFaults: limits.some(LIMIT_FAULTS, limits.between(0, LIMIT_FAULTS.length)),
     handOverMs: draw.pick([0, 0, 5000]),
     releases: [1, 2, 3].map((version) => drawRelease(draw, version)),
   };

@@ -12,6 +12,9 @@ import {
   work,
 } from './notebook.ts';
 
+/** The failures after which a timer runs again. */
+const LIMITS = ['MEMORY_FULL', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS'];
+
 interface Timer {
   readonly job: Job;
   readonly key: string | undefined;
@@ -19,6 +22,8 @@ interface Timer {
   readonly intervalMs: number | undefined;
   /** Timers with the same deadline run in the order in which they were set. */
   readonly order: number;
+  /** If it waits at a limit: the time of its last run. */
+  readonly refusedMs?: number;
 }
 
 interface Data {
@@ -53,12 +58,18 @@ export class Model {
   readonly outcomes = new Map<string, Outcome>();
   /** The summaries that the state has had, with the version of the state at their beginning. */
   readonly summaries = new Set([summaryOf(newNotebook())]);
+  /** Set once the memory has been full. Only the members know when exactly they refuse data for that. */
+  mayLackMemory = false;
   readonly #visit: (what: string) => void;
   readonly #runs = new Map<string, string>();
   /** By connection: the number of its last command. */
   readonly #lastNumbers = new Map<string, number>();
   #data: Data = { state: newNotebook(), timers: [], topics: { news: [], ticks: [] } };
   #last: { readonly run: Run; readonly before: Data } | undefined;
+  /** The timer of the last run, as it was due. */
+  #due: Timer | undefined;
+  /** Whether the running handler is that of `#last`, and not one on a member that is behind. */
+  #isAhead = false;
   #order = 0;
 
   constructor(visit: (what: string) => void) {
@@ -74,13 +85,17 @@ export class Model {
     const { place, kind, job, release } = run;
     const text = `${kind} ${job.id} at ${run.nowMs} on ${run.summary}`;
     const last = this.#last?.run;
-    if (last !== undefined && (place[0] - last.place[0] || place[1] - last.place[1]) <= 0) {
+    this.#isAhead = last === undefined || (place[0] - last.place[0] || place[1] - last.place[1]) > 0;
+    if (!this.#isAhead) {
       assert.equal(text, this.#runs.get(place.join()), `members differ at ${place}`);
       return;
     }
     this.#runs.set(place.join(), text);
     // A handler that found no room runs again when the state has been measured.
-    const isAgain = this.#wasRefused(run) && last!.place[0] === place[0] && last!.job.id === job.id;
+    const isAgain = run.version !== this.#data.state.version && last?.place[0] === place[0] && last.job.id === job.id;
+    if (isAgain) {
+      this.#undo('STATE_TOO_LARGE');
+    }
     this.upgradeTo(release);
     assert.equal(run.summary, summaryOf(this.#data.state), `the state before ${kind} ${job.id}`);
     if (!isAgain) {
@@ -88,9 +103,16 @@ export class Model {
     }
     this.#last = { run, before: this.#data };
     const outcome = this.#apply(run);
-    this.#visit(`outcome: ${'code' in outcome ? outcome.code : kind}`);
-    this.outcomes.set(job.id, outcome);
+    this.#note(run, outcome);
     this.summaries.add(summaryOf(this.#data.state));
+  }
+
+  /** Called when a member has found no room for the changes of its run. Only the members know when exactly they are full. */
+  onRefused(code: string): void {
+    if (this.#isAhead) {
+      this.#undo(code);
+      this.#note(this.#last!.run, { code });
+    }
   }
 
   upgradeTo({ version }: Release): void {
@@ -102,23 +124,31 @@ export class Model {
     }
   }
 
-  /** Only the members know when exactly the state is full. The next run shows whether they have refused the last one. */
-  #wasRefused(next: Run): boolean {
-    if (this.#last === undefined || next.version === this.#data.state.version) {
-      return false;
+  #note({ kind, job, nowMs }: Run, outcome: Outcome): void {
+    const code = 'code' in outcome ? outcome.code : undefined;
+    this.#visit(`outcome: ${code ?? kind}`);
+    this.outcomes.set(job.id, outcome);
+    if (kind === 'timer' && code !== undefined && LIMITS.includes(code)) {
+      this.#visit(`timer: waits at ${code}`);
+      const others = this.#data.timers.filter((timer) => timer.job.id !== job.id);
+      this.#data = { ...this.#data, timers: [...others, { ...this.#due!, refusedMs: nowMs }] };
     }
-    const { run, before } = this.#last;
-    assert.equal(next.version, before.state.version, `the version of the state before ${next.job.id}`);
-    assert(run.release.limits.maxStateLength < 1e6, `${run.job.id} was refused, although the state has no tight limit`);
+  }
+
+  #undo(code: string): void {
+    const { run, before } = this.#last!;
+    const isMemory = code === 'MEMORY_FULL';
+    assert(
+      isMemory ? this.mayLackMemory : run.release.limits.maxStateLength < 1e6,
+      `${run.job.id} was refused with ${code}, although there is no such limit`,
+    );
     assert(
       run.job.steps.some(({ what }) => !['erase', 'cancel', 'splice', 'unmark'].includes(what)) ||
-        roughLength(this.#data.state) > roughLength(before.state),
+        roughLength(this.#data.state) > roughLength(before.state) ||
+        (isMemory && run.job.length > 1000),
       `${run.job.id} was refused, although it only removes data`,
     );
     this.#data = before;
-    this.outcomes.set(run.job.id, { code: 'STATE_TOO_LARGE' });
-    this.#visit('outcome: STATE_TOO_LARGE');
-    return true;
   }
 
   #takeCommand(id: string): void {
@@ -129,14 +159,23 @@ export class Model {
   }
 
   #takeTimer({ job, nowMs }: Run): void {
-    const [timer, ...timers] = this.#data.timers.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.order - b.order);
-    assert.deepEqual(job, timer?.job, 'the timer that expires next');
-    let { deadlineMs, intervalMs } = timer!;
+    const all = this.#data.timers.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.order - b.order);
+    // One that waits at a limit is out of the order.
+    this.#due =
+      all.find((each) => each.refusedMs !== undefined && each.job.id === job.id) ??
+      all.find(({ refusedMs }) => refusedMs === undefined);
+    assert.deepEqual(job, this.#due?.job, 'the timer that expires next');
+    const { refusedMs, ...timer } = this.#due!;
+    const timers = all.filter((each) => each !== this.#due);
+    if (refusedMs !== undefined) {
+      this.#visit('timer: retried');
+    }
+    let { deadlineMs, intervalMs } = timer;
     assert(deadlineMs <= nowMs, `timer ${job.id} runs at ${nowMs}, before its deadline ${deadlineMs}`);
     while (intervalMs !== undefined && deadlineMs <= nowMs) {
       deadlineMs += intervalMs;
     }
-    this.#data = { ...this.#data, timers: intervalMs === undefined ? timers : [...timers, { ...timer!, deadlineMs }] };
+    this.#data = { ...this.#data, timers: intervalMs === undefined ? timers : [...timers, { ...timer, deadlineMs }] };
   }
 
   #apply({ job, nowMs, release: { limits } }: Run): Outcome {
