@@ -7,6 +7,7 @@ import { Sources } from '../test/test-sources.ts';
 import { allTests } from '../test/test-suites.ts';
 import { tierCosts, tierProblems } from '../test/test-tiers.ts';
 import { readTimes } from '../test/test-times.ts';
+import { unjustifiedChanges } from './behavior-changes.ts';
 import { codesNotInTable, unusedCodes } from './error-codes.ts';
 import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
@@ -43,6 +44,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['options that nothing reads', () => report(unreadOptions(sources))],
   ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
   ['tests of the guarantees', () => report(untestedGuarantees(guarantees, tests, new Sources(), times))],
+  ['changes of behavior', checkChanges],
   ['test budgets', checkBudgets],
   ['mutants that no longer apply', () => report(staleMutants(findMutants([])))],
   ['unused exports and dependencies', () => runTool('knip', 'knip', [])],
@@ -57,6 +59,11 @@ if (failed.length > 0) {
   process.exit(1);
 }
 console.log('check passed');
+
+function checkChanges(): number {
+  const pages = ['CHANGELOG.md', 'docs/reference/compatibility.md'];
+  return report(pages.flatMap((page) => unjustifiedChanges(page, readFileSync(join(ROOT, page), 'utf8'), sources)));
+}
 
 function checkBudgets(): number {
   for (const [tier, cost] of Object.entries(tierCosts(tests, times))) {
