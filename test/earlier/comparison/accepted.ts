@@ -31,6 +31,15 @@ export const ACCEPTED: readonly Accepted[] = [
       release === '96850643' && step.name.includes(' deleteRange:') && now.verdict === 'returns',
   },
   {
+    area: 'tables',
+    as: 'a corrected wrong result',
+    reason: 'No row has a key that cannot be stored, so looking it up finds none.',
+    matches: ({ step, was }) =>
+      was.when === 'after an hour' &&
+      was.verdict === 'HANDLER_FAILED (INVALID_KEY)' &&
+      /\.(get|has|delete|update|range|scan|page|count|deleteRange)\(/.test(step.name),
+  },
+  {
     area: 'guard',
     as: 'a corrected wrong result',
     reason: 'A logger schedules work only when it is idle, so refusing that failed a call on some members only.',
