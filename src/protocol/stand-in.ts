@@ -95,26 +95,36 @@ export class StandIn {
    * @param isPaused whether a debugger has stopped the thread, which then never counts as dead
    */
   run(onBlocked?: (forMs: number) => void, isPaused: () => boolean = () => false): void {
-    while (this.#notes.rest(LOOK_INTERVAL_MS)) {
+    while (this.#notes.rest(this.restMs)) {
       if (this.#looks >= LOOKS_UNTIL_DEAD && isPaused()) {
         this.#beginAgain(LOOKS_UNTIL_BUSY);
       }
-      this.look();
+      this.lookAfterRest();
       if (this.#looks * LOOK_INTERVAL_MS === BLOCKED_MS && !isPaused()) {
         onBlocked?.(BLOCKED_MS);
       }
     }
   }
 
-  /** Like `run`, with a third of the wake-ups. It notices a busy thread up to 100 ms later, which a client's timeouts allow. */
+  /** Like `run`, with fewer wake-ups. It notices a busy thread up to 100 ms later, which a client's timeouts allow. */
   runForClient(): void {
     while (this.#notes.rest(LOOK_INTERVAL_MS * (this.#looks === 0 ? LOOKS_UNTIL_BUSY : 1))) {
       // Before the first beat, the driver is still starting.
       if (this.#notes.beats !== 0) {
-        this.#looks ||= LOOKS_UNTIL_BUSY - 1;
-        this.look();
+        this.lookAfterRest();
       }
     }
+  }
+
+  /** The time until the next `lookAfterRest`. While the thread beats, every second check is left out. */
+  get restMs(): number {
+    return LOOK_INTERVAL_MS * (this.#looks === 0 ? LOOKS_UNTIL_BUSY - 1 : 1);
+  }
+
+  /** Like `look`, but a thread without a beat during a long rest is busy at once. It has been so for up to twice as long. */
+  lookAfterRest(): void {
+    this.#looks ||= LOOKS_UNTIL_BUSY - 1;
+    this.look();
   }
 
   /** Sends the noted datagrams and messages if the thread is busy. Call this every 50 ms. */
