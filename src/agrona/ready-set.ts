@@ -105,9 +105,9 @@ export class ReadySet<T> {
     return this.listed;
   }
 
-  /** Like `ready`, after waking those whose deadline has come. */
-  readyAt(nowNs: number): readonly ReadyEntry<T>[] {
-    if (nowNs >= this.sweepDeadlineNs) {
+  /** Like `ready`, after waking those whose deadline has come, unless that is deferred. */
+  readyAt(nowNs: number, defersPeriodicWork: boolean): readonly ReadyEntry<T>[] {
+    if (!defersPeriodicWork && nowNs >= this.sweepDeadlineNs) {
       this.sweep(nowNs);
     }
     return this.ready();

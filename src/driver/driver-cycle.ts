@@ -32,6 +32,7 @@ export class DriverCycle implements Agent, LoopDriver {
   receivedCount: number = 0;
   /** Whether the caller runs the sender. */
   isSenderDeferred: boolean = false;
+  defersPeriodicWork: boolean = false;
   readonly #p: DriverCycleParts;
   readonly #agents: CompositeAgent;
   readonly #routine: RoutineWork;
@@ -58,6 +59,10 @@ export class DriverCycle implements Agent, LoopDriver {
 
   get isDrained(): boolean {
     return this.#p.sender.isDrained && this.#p.conductor.isDrained;
+  }
+
+  deferPeriodicWork(defers: boolean): void {
+    this.defersPeriodicWork = defers;
   }
 
   hintsAll(localClientCount: number): boolean {
@@ -115,7 +120,7 @@ export class DriverCycle implements Agent, LoopDriver {
       this.#begunSteps++;
       // After the sender, so that datagrams that the driver sends to itself arrive in the same duty cycle.
       readableSockets.refresh();
-      this.receivedCount = receiver.doWork(nowNs);
+      this.receivedCount = receiver.doWork(nowNs, this.defersPeriodicWork);
       workCount += this.receivedCount;
     }
     if (this.#begunSteps === 2) {
@@ -125,7 +130,7 @@ export class DriverCycle implements Agent, LoopDriver {
     if (this.#begunSteps === 3) {
       this.#begunSteps++;
       const { silentCheckCount } = conductor;
-      const conducted = conductor.doWork(nowNs);
+      const conducted = conductor.doWork(nowNs, this.defersPeriodicWork);
       this.#hasConducted = conducted > conductor.silentCheckCount - silentCheckCount;
       workCount += conducted;
     }
@@ -139,7 +144,7 @@ export class DriverCycle implements Agent, LoopDriver {
   /** Shows that the thread is running, and regularly updates the datagrams that its stand-in would send. */
   #tellStandIn(standIn: StandInNotes): void {
     standIn.beat();
-    if (this.nowNs >= this.#notesDeadlineNs) {
+    if (!this.defersPeriodicWork && this.nowNs >= this.#notesDeadlineNs) {
       standIn.note(true, this.#repeatDatagrams);
       this.#notesDeadlineNs = this.nowNs + NOTES_INTERVAL_NS + standIn.datagramCount * NOTES_INTERVAL_PER_DATAGRAM_NS;
     }

@@ -141,7 +141,7 @@ export class DriverEngine {
         // Duty cycles do not use the poller then, so nothing else takes the signal of an earlier sync.
         poller.wait(0);
       }
-      return poller.notify(wake) ? Math.max(MILLISECOND_NS, quiet.isSettled() ? quiet.parkNs() : 0) : 0;
+      return poller.notify(wake) ? Math.max(MILLISECOND_NS, quiet.parkNs()) : 0;
     };
   }
 
@@ -152,7 +152,12 @@ export class DriverEngine {
    */
   deferSender(): () => number {
     const { logErrorHandler, errorCounter } = this.#runtime;
-    const invoker = new AgentInvoker(logErrorHandler, errorCounter, this.#sender);
+    const sender = this.#sender;
+    const invoker = new AgentInvoker(logErrorHandler, errorCounter, {
+      roleName: sender.roleName,
+      onStart: () => sender.onStart(),
+      doWork: () => sender.doWork(this.#nanoTime(), this.#cycle.defersPeriodicWork),
+    });
     invoker.start();
     this.#cycle.isSenderDeferred = true;
     return () => {
@@ -205,7 +210,7 @@ export class DriverEngine {
       localClientCount +
       (this.#conductor.isAlone(localClientCount) ? 0 : this.#conductor.countRinging(this.#doorbell?.driver));
     return {
-      parkNs: () => Math.min(this.#conductor.quietParkNs(quietCount()), nextDeadlineNs() - this.#nanoTime()),
+      parkNs: () => this.#sleepNs(quietCount(), nextDeadlineNs()),
       isAlone: () => this.#conductor.isAlone(quietCount()),
       receivedCount: () => this.#cycle.receivedCount,
       nanoTime: () => this.#nanoTime(),
@@ -214,6 +219,11 @@ export class DriverEngine {
         context.readableSockets.hasWaited = true;
       },
     };
+  }
+
+  /** How long the thread may sleep on its sockets; 0 if it has to poll. Every way of running a driver asks this. */
+  #sleepNs(quietCount: number, deadlineNs: number): number {
+    return this.#cycle.isSettled ? Math.min(this.#conductor.quietParkNs(quietCount), deadlineNs - this.#nanoTime()) : 0;
   }
 
   #newConductor(

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { AtomicBuffer, MILLISECOND_NS, SECOND_NS } from '../../src/agrona/internal.ts';
 import { ArchiveConductor } from '../../src/archive/server/archive-conductor.ts';
+import { ReadIndex } from '../../src/cluster/consensus/clients/read-index.ts';
+import { Liveness } from '../../src/cluster/consensus/member/liveness.ts';
 import { type Cluster, ClusterClient, type ClusteredService, sendReply } from '../../src/cluster/mod.ts';
 import { ClusteredServiceAgent } from '../../src/cluster/service/clustered-service-agent.ts';
 import { acceptReads } from '../../src/cluster/service/mod.ts';
@@ -24,7 +26,7 @@ function echo(): ClusteredService {
   };
 }
 
-/** Returns a function that makes calls together, and returns the time until the last reply. */
+/** `call` makes calls together, and returns the time until the last reply. */
 async function connectedCluster(fragmentLimit: number) {
   const world = new SimulatedWorld({ seed: 1 });
   const cluster = SimulatedCluster.launch(world, {
@@ -68,12 +70,12 @@ async function connectedCluster(fragmentLimit: number) {
   call('command', 8);
   // For a second after an election, members poll.
   world.run(2 * SECOND_NS);
-  return call;
+  return { call, cluster, world };
 }
 
 for (const fragmentLimit of [1, 50]) {
   it(`no call waits for a timer, across terms and segments, with polls of ${fragmentLimit} fragments`, async () => {
-    const call = await connectedCluster(fragmentLimit);
+    const { call } = await connectedCluster(fragmentLimit);
     for (let i = 0; i < 800; i++) {
       const isBurst = i % 100 < 2;
       const ns = call(i % 2 === 0 ? 'command' : 'read', isBurst ? 8 : 8 + ((i * 37) % 900), isBurst ? 30 : 1);
@@ -83,7 +85,7 @@ for (const fragmentLimit of [1, 50]) {
 }
 
 it('a read runs no archive, and only the service of the leader', async (test) => {
-  const call = await connectedCluster(50);
+  const { call } = await connectedCluster(50);
   const archives = test.mock.method(ArchiveConductor.prototype, 'doWork');
   const services = test.mock.method(ClusteredServiceAgent.prototype, 'doWork');
   const counts = Array.from({ length: 51 }, () => {
@@ -94,4 +96,51 @@ it('a read runs no archive, and only the service of the leader', async (test) =>
   });
   // The median leaves out the reads that coincide with periodic work.
   assert.equal(counts.sort((a, b) => a - b)[25], 1, `${counts}`);
+});
+
+it('at a low rate, most calls meet no periodic work, which still runs every 25 ms', async (test) => {
+  const { call, world } = await connectedCluster(50);
+  const ticks = test.mock.method(Liveness.prototype, 'update');
+  const startNs = world.now;
+  let disturbed = 0;
+  for (let i = 0; i < 100; i++) {
+    world.run(13 * MILLISECOND_NS);
+    const before = ticks.mock.callCount();
+    call(i % 2 === 0 ? 'command' : 'read', 8);
+    disturbed += ticks.mock.callCount() > before ? 1 : 0;
+  }
+  assert(disturbed < 25, `${disturbed}`);
+  assert(ticks.mock.callCount() >= (3 * (world.now - startNs)) / (26 * MILLISECOND_NS), `${ticks.mock.callCount()}`);
+});
+
+it('followers hear of a short command within 20 ms after the reply, and of a long one at once', async () => {
+  const { call, cluster, world } = await connectedCluster(50);
+  const lagAfter = (length: number): number => {
+    world.run(7 * MILLISECOND_NS);
+    call('command', length);
+    const startNs = world.now;
+    const isKnown = () => cluster.members.every((each) => each.commitPosition === cluster.leader!.commitPosition);
+    assert(isKnown() || world.runUntil(isKnown, SECOND_NS));
+    return (world.now - startNs) / MILLISECOND_NS;
+  };
+  const short = Array.from({ length: 21 }, () => lagAfter(8)).sort((a, b) => a - b);
+  assert(short[10]! > 3 && short[20]! < 22, `${short}`);
+  assert(lagAfter(5000) < 2);
+});
+
+it('a read asks one of two followers, and the other if that one is silent', async (test) => {
+  const { call, cluster, world } = await connectedCluster(50);
+  const checks = test.mock.method(ReadIndex.prototype, 'onLeaderCheck');
+  for (let i = 0; i < 20; i++) {
+    call('read', 8);
+  }
+  assert.equal(checks.mock.callCount(), 20 * 2, 'a check and its echo');
+  for (const follower of cluster.members.filter(({ isLeader }) => !isLeader)) {
+    follower.pause();
+    const ns = call('read', 8);
+    assert(ns < 3 * MILLISECOND_NS, `${ns}`);
+    assert(call('read', 8) < MILLISECOND_NS);
+    follower.resume();
+    world.run(SECOND_NS / 10);
+  }
 });

@@ -16,6 +16,8 @@ interface Reading {
 export class AgentInputs {
   /** Set by the agent in a duty cycle whose work leads to no further work, apart from frames that it has not read yet. */
   isFinished: boolean = false;
+  /** Whether the agent should only handle its input in this duty cycle. The loop runs it for its periodic work after the reply. */
+  defersPeriodicWork: boolean = false;
   private readonly readings: Map<Input, Reading> = new Map();
   private readonly readySet: ReadySet<Reading> = new ReadySet({ readsData: true });
 
@@ -46,8 +48,10 @@ export class AgentInputs {
     }
   }
 
-  beginCycle(): void {
+  /** An agent with unfinished work defers nothing, because its periodic work may be what it waits for. */
+  beginCycle(isForInput: boolean): void {
     this.readySet.hasWoken = false;
+    this.defersPeriodicWork = isForInput && this.isFinished;
     this.isFinished = false;
   }
 
@@ -65,6 +69,9 @@ export class AgentInputs {
       if (hint === undefined) {
         hasMore = true;
       } else if (item.input.hasFrame) {
+        // Some streams are only read by the periodic work.
+        this.isFinished &&= !this.defersPeriodicWork;
+        hasMore ||= this.defersPeriodicWork;
         const { position } = item.input;
         hasMore ||= workCount > 0 || position !== item.lastPosition;
         item.lastPosition = position;
@@ -74,5 +81,6 @@ export class AgentInputs {
       }
     }
     readySet.hasWoken ||= hasMore;
+    this.defersPeriodicWork = false;
   }
 }

@@ -4,8 +4,14 @@ import { AgentInputs } from './agent-inputs.ts';
 import type { AgentInvoker } from './agent-invoker.ts';
 import type { IdleStrategy } from './idle-strategy.ts';
 
-/** How long duty cycles may leave out an agent. Its timeouts and the requests of operators give no hint. */
-const LONGEST_REST_NS = 10 * MILLISECOND_NS;
+/**
+ * Timeouts and the requests of Java's tools give no hint, so agents poll for them. After the first of these times, they do so when
+ * the thread is awake for any deadline, usually a heartbeat. Only after the second do they wake it themselves.
+ */
+const POLL_INTERVAL_NS = 10 * MILLISECOND_NS;
+const LONGEST_POLL_INTERVAL_NS = 25 * MILLISECOND_NS;
+/** Without input for this long, no call is on its way, and any wake-up serves for periodic work. Peers then answer each other's frames at once. */
+const PAUSE_NS = 2 * MILLISECOND_NS;
 /** The work count of a few short messages. The driver counts bytes. */
 const LIGHT_WORK = 1024;
 
@@ -15,9 +21,14 @@ export interface LoopDriver {
   readonly nowNs: number;
   /** Whether it has nothing to do until a datagram arrives or a deadline comes. */
   readonly isDrained: boolean;
+  /** See `AgentInputs.defersPeriodicWork`. */
+  deferPeriodicWork(defers: boolean): void;
   /** Whether hints announce all news for its clients: they all run in this thread, and no resource or limit has just changed. */
   hintsAll(localClientCount: number): boolean;
 }
+
+/** Which agents run: those with input and only for that, also those with work that is due, or all. */
+type Turn = 'input' | 'due' | 'all';
 
 interface Member {
   readonly invoker: AgentInvoker;
@@ -25,11 +36,10 @@ interface Member {
   isBusy: boolean;
   /** Its agent, if duty cycles may leave it out. */
   readonly dispatched: DispatchedAgent | undefined;
-  /** Whether it has nothing to do before an input or `dueNs`. */
-  isResting: boolean;
-  /** While it rests: its `nextDeadlineNs`. */
-  deadlineNs: number;
-  dueNs: number;
+  /** The time until which it has nothing to do without an input; undefined while it has work. */
+  restsUntilNs: number | undefined;
+  /** The time of its last periodic work. */
+  polledNs: number;
 }
 
 /**
@@ -62,7 +72,11 @@ export class AgentLoop {
   #isClosed = false;
   readonly #endCycle: (() => number) | undefined;
   #driver: LoopDriver | undefined;
-  /** Whether each agent with a part in the last duty cycle has finished its work. */
+  /** The turn with which the next duty cycle begins. */
+  #firstTurn: Turn = 'all';
+  /** The last time at which an agent had input. */
+  #inputNs: number = 0;
+  /** Whether each agent with a part in the last turn has finished its work. */
   #isFinished: boolean = false;
 
   /**
@@ -101,7 +115,10 @@ export class AgentLoop {
    * @internal
    */
   isDrainedAfter(workCount: number): boolean {
-    return workCount === 0 || (workCount < LIGHT_WORK && this.#isFinished && this.#driver?.isDrained === true);
+    return (
+      workCount === 0 ||
+      (workCount < LIGHT_WORK && this.#isFinished && !this.#members.some(isRaised) && this.#driver?.isDrained === true)
+    );
   }
 
   /** Adds an agent, and starts it if needed while the others continue to run. */
@@ -112,7 +129,7 @@ export class AgentLoop {
       agent.inputs instanceof AgentInputs &&
       !this.#members.some(({ dispatched }) => dispatched?.inputs === agent.inputs);
     const dispatched = hasOwnInputs ? agent : undefined;
-    const member = { invoker, isBusy: true, dispatched, isResting: false, deadlineNs: 0, dueNs: 0 };
+    const member = { invoker, isBusy: true, dispatched, restsUntilNs: undefined, polledNs: 0 };
     this.#members.push(member);
     try {
       invoker.start();
@@ -126,40 +143,37 @@ export class AgentLoop {
     return !this.#isClosed && this.#members.every(({ invoker }) => invoker.isRunning);
   }
 
-  /** Runs one duty cycle of each agent that is neither on the call stack nor resting without input. Returns the work count. */
+  /**
+   * Runs one duty cycle, and returns its work count. In a member's loop, a call is served before any periodic work:
+   *
+   *     wait -> receive -> agents with input -> send -> the same for the work that is due, if a deadline has come or no call did
+   */
   doWork(): number {
-    const members = this.#members;
-    let workCount = members.length > 0 ? this.#invoke(members[0]!) : 0;
-    const driver = this.#driver;
-    const isByEvent = this.#waiting === 0 && driver?.hintsAll(members.length - 1) === true;
-    this.#isFinished = isByEvent;
-    for (let i = 1; i < members.length; i++) {
-      const member = members[i]!;
-      if (!member.isBusy && member.invoker.isRunning && (member.invoker.agent as DispatchedAgent).mayRunLong === true) {
-        workCount += this.#endCycle?.() ?? 0;
-      }
-      if (isByEvent && member.dispatched !== undefined && !member.isBusy && member.invoker.isRunning) {
-        workCount += this.#dispatch(member, member.dispatched, driver.nowNs);
-      } else {
-        this.#isFinished = false;
-        workCount += this.#invoke(member);
+    let workCount = 0;
+    if (this.#firstTurn === 'input' && this.#waiting === 0) {
+      workCount = this.#receive('input') + this.#runAgents('input') + this.#send();
+      if (this.#firstTurn === 'input' && this.#driver!.nowNs < this.#inputNs + PAUSE_NS && !this.#isDue) {
+        return workCount;
       }
     }
-    workCount += this.#endCycle?.() ?? 0;
-    for (let i = 1; this.#isFinished && i < members.length; i++) {
-      this.#isFinished = !members[i]!.dispatched!.inputs.isRaised;
+    workCount += this.#receive('due') + this.#runAgents('due') + this.#send();
+    if (this.#firstTurn !== 'all') {
+      this.#firstTurn = this.#isDue ? 'due' : 'input';
     }
     return workCount;
   }
 
-  /** The earliest deadline of the agents (`Agent.nextDeadlineNs`); the current time while one of them waits. */
+  /**
+   * The time until which the thread may sleep: the earliest deadline of the agents (`Agent.nextDeadlineNs`) and of their polls. It is
+   * in the past while one of them waits.
+   */
   nextDeadlineNs(): number {
     let deadlineNs = this.#waiting > 0 ? 0 : Number.POSITIVE_INFINITY;
     for (let i = 0; i < this.#members.length; i++) {
       const member = this.#members[i]!;
-      const isKnown = member.isResting && !member.dispatched!.inputs.isRaised;
-      const ownNs = isKnown ? member.deadlineNs : member.invoker.agent.nextDeadlineNs?.();
-      deadlineNs = Math.min(deadlineNs, ownNs ?? deadlineNs);
+      const ownNs = (isRaised(member) ? undefined : member.restsUntilNs) ?? member.invoker.agent.nextDeadlineNs?.();
+      const pollNs = this.#firstTurn === 'all' ? deadlineNs : member.polledNs + LONGEST_POLL_INTERVAL_NS;
+      deadlineNs = Math.min(deadlineNs, ownNs ?? deadlineNs, pollNs);
     }
     return deadlineNs;
   }
@@ -181,7 +195,9 @@ export class AgentLoop {
       return;
     }
     this.#isClosed = true;
+    this.#driver?.deferPeriodicWork(false);
     this.#driver = undefined;
+    this.#firstTurn = 'all';
     for (let member = this.#members.at(-1); member !== undefined; member = this.#members.at(-1)) {
       member.isBusy = true;
       member.invoker.close();
@@ -189,11 +205,84 @@ export class AgentLoop {
     }
   }
 
+  get #isDue(): boolean {
+    const { nowNs } = this.#driver!;
+    for (let i = 0; i < this.#members.length; i++) {
+      const { restsUntilNs, polledNs } = this.#members[i]!;
+      if (nowNs >= polledNs + LONGEST_POLL_INTERVAL_NS || (restsUntilNs !== undefined && nowNs >= restsUntilNs)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Runs the first agent, which is the driver if there is one. */
+  #receive(turn: Turn): number {
+    const first = this.#members[0];
+    this.#driver?.deferPeriodicWork(turn === 'input');
+    const workCount = first === undefined ? 0 : this.#invoke(first);
+    if (first !== undefined && turn === 'due') {
+      first.polledNs = this.#driver?.nowNs ?? 0;
+    }
+    return workCount;
+  }
+
+  /** Runs the other agents, except those on the call stack. Without hints for all their inputs, all of them run. */
+  #runAgents(turn: Turn): number {
+    const members = this.#members;
+    const driver = this.#driver;
+    const hasHints = this.#waiting === 0 && driver?.hintsAll(members.length - 1) === true;
+    let workCount = 0;
+    this.#firstTurn = hasHints ? turn : 'all';
+    this.#isFinished = hasHints;
+    for (let i = 1; i < members.length; i++) {
+      const member = members[i]!;
+      const canRun = !member.isBusy && member.invoker.isRunning;
+      if (canRun && (member.invoker.agent as DispatchedAgent).mayRunLong === true) {
+        workCount += this.#send();
+      }
+      if (hasHints && canRun && member.dispatched !== undefined) {
+        workCount += this.#dispatch(member, member.dispatched, turn, driver.nowNs);
+      } else {
+        this.#isFinished = false;
+        member.polledNs = driver?.nowNs ?? 0;
+        workCount += this.#invoke(member);
+      }
+    }
+    return workCount;
+  }
+
+  #send(): number {
+    return this.#endCycle?.() ?? 0;
+  }
+
+  #dispatch(member: Member, agent: DispatchedAgent, turn: Turn, nowNs: number): number {
+    const { inputs } = agent;
+    const { restsUntilNs } = member;
+    const isDue = turn === 'due' && nowNs >= Math.min(restsUntilNs ?? 0, member.polledNs + POLL_INTERVAL_NS);
+    if (restsUntilNs !== undefined && !isDue && !inputs.isRaised && !agent.hasInput()) {
+      return 0;
+    }
+    if (turn === 'due') {
+      member.polledNs = nowNs;
+    } else {
+      this.#inputNs = nowNs;
+    }
+    inputs.beginCycle(turn === 'input');
+    const workCount = this.#invoke(member);
+    inputs.endCycle(workCount);
+    this.#isFinished &&= inputs.isFinished;
+    if (!inputs.isRaised && member.invoker.isRunning) {
+      member.restsUntilNs = agent.nextDeadlineNs?.() ?? Number.POSITIVE_INFINITY;
+    }
+    return workCount;
+  }
+
   #invoke(member: Member): number {
     if (member.isBusy) {
       return 0;
     }
-    member.isResting = false;
+    member.restsUntilNs = undefined;
     member.isBusy = true;
     try {
       return member.invoker.invoke();
@@ -201,21 +290,8 @@ export class AgentLoop {
       member.isBusy = false;
     }
   }
+}
 
-  #dispatch(member: Member, agent: DispatchedAgent, nowNs: number): number {
-    const { inputs } = agent;
-    if (member.isResting && !inputs.isRaised && nowNs < member.dueNs && !agent.hasInput(nowNs)) {
-      return 0;
-    }
-    inputs.beginCycle();
-    const workCount = this.#invoke(member);
-    inputs.endCycle(workCount);
-    this.#isFinished &&= inputs.isFinished;
-    if (!inputs.isRaised && member.invoker.isRunning) {
-      member.isResting = true;
-      member.deadlineNs = agent.nextDeadlineNs?.() ?? Number.POSITIVE_INFINITY;
-      member.dueNs = Math.min(member.deadlineNs, nowNs + LONGEST_REST_NS);
-    }
-    return workCount;
-  }
+function isRaised(member: Member): boolean {
+  return member.dispatched?.inputs.isRaised === true;
 }

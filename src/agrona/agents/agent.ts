@@ -29,7 +29,7 @@ export interface Agent {
 export interface DispatchedAgent extends Agent {
   readonly inputs: AgentInputs;
   /** Whether it has to run for something that gives no hint, such as a counter or a file. */
-  hasInput(nowNs: number): boolean;
+  hasInput(): boolean;
   /** Whether its next duty cycle may be long, so that the output of the agents before it should be sent first. */
   readonly mayRunLong?: boolean;
 }

@@ -141,8 +141,11 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
     this.checkDriver();
     const nowNs = clock.nanoTime();
     context.counters.dutyCycleTracker.measureAndUpdate(nowNs);
+    const { defersPeriodicWork } = this.inputs;
     let workCount = 0;
-    if (nowNs >= this.tickDeadlineNs) {
+    if (defersPeriodicWork) {
+      context.clock.update(clock.epochTimeMs());
+    } else if (nowNs >= this.tickDeadlineNs) {
       this.tickDeadlineNs = nowNs + MILLISECOND_NS;
       workCount += this.onTime(clock.epochTimeMs());
     }
@@ -153,14 +156,14 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
     workCount += this.replayerInvoker.invoke();
     workCount += this.invokeDriver();
     const recordedCount = this.recorderInvoker.invoke();
-    workCount += this.invokeClient() + this.invokeDriver();
+    workCount += defersPeriodicWork ? 0 : this.invokeClient() + this.invokeDriver();
     const { recorder } = this.recordings;
     this.inputs.isFinished =
       workCount === 0 && this.every(isResting) && this.replays.replayer.every(isResting) && recorder.every(isSteady);
     this.areSessionsResting = this.inputs.isFinished && recorder.every(isResting);
     workCount += recordedCount;
     const nowMs = context.clock.epochTimeMs();
-    if (workCount === 0 && nowMs >= this.scrubTimeMs) {
+    if (!defersPeriodicWork && workCount === 0 && nowMs >= this.scrubTimeMs) {
       this.scrubTimeMs = nowMs + SCRUB_INTERVAL_MS;
       this.recordings.flushSums();
       this.scrubbing?.next();

@@ -77,8 +77,10 @@ export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener
       if (this.#starting !== undefined) {
         return this.#startWork();
       }
-      const workCount = this.#member!.rounds.work(nowNs);
-      this.#overload.poll(nowNs);
+      const workCount = this.#member!.rounds.work(nowNs, this.inputs.defersPeriodicWork);
+      if (!this.inputs.defersPeriodicWork) {
+        this.#overload.poll(nowNs);
+      }
       this.inputs.isFinished = this.#member?.rounds.isFinished === true;
       this.#clusterTimeConsumer?.(this.#context.clock.time());
       return workCount;
@@ -90,8 +92,8 @@ export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener
     }
   }
 
-  hasInput(nowNs: number): boolean {
-    return this.#clusterTimeConsumer !== undefined || this.#member?.rounds.hasInput(nowNs) !== false;
+  hasInput(): boolean {
+    return this.#clusterTimeConsumer !== undefined || this.#member?.rounds.hasInput() !== false;
   }
 
   nextDeadlineNs(): number {

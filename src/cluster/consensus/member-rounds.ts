@@ -15,6 +15,7 @@ import {
 } from '../../archive/client/mod.ts';
 import { ClusterEvent, ConsensusModuleState } from '../protocol/mod.ts';
 import type { LeaderProgress } from './clients/leader-progress.ts';
+import type { ReadIndex } from './clients/read-index.ts';
 import type { Tick } from './core/events.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { ControlToggles } from './handlers/control-toggles.ts';
@@ -26,6 +27,7 @@ import type { MemberBase } from './member/member-base.ts';
 import type { MemberCore } from './member/member-core.ts';
 import type { ProcedureQueue } from './member/procedure-queue.ts';
 import type { StopSnapshot } from './member/stop-snapshot.ts';
+import type { CommitAnnouncements } from './peers/commit-announcements.ts';
 import type { ClientSide } from './sides/client-side.ts';
 import type { LogSide } from './sides/log-side.ts';
 import type { PeerSide } from './sides/peer-side.ts';
@@ -43,6 +45,8 @@ export interface MemberRoundsParts extends MemberBase {
   readonly core: MemberCore;
   readonly extension?: ExtensionHost | undefined;
   readonly liveness: Liveness;
+  readonly announcements: CommitAnnouncements;
+  readonly reads: ReadIndex;
   readonly disk: DiskRoom;
   readonly health: HealthMonitor;
   readonly progress: LeaderProgress;
@@ -66,7 +70,7 @@ export interface MemberRoundsParts extends MemberBase {
 
 /**
  * The duty cycle of a member: it reads incoming messages, applies the log, takes a step of each running procedure, and
- * passes the time to the core. Every 10 ms it also checks connections, sessions, timeouts and requests of operators.
+ * passes the time to the core. Every 10 to 25 ms it also checks connections, sessions, timeouts and requests of operators.
  */
 export class MemberRounds {
   /** Whether the last duty cycle has only passed messages on, which takes no further one. */
@@ -85,6 +89,7 @@ export class MemberRounds {
   };
   #slowTickDeadlineNs = Number.NEGATIVE_INFINITY;
   #timeOfLastElectionNs = 0;
+  #invitesSlowTick: boolean = false;
 
   constructor(parts: MemberRoundsParts) {
     this.#p = parts;
@@ -92,17 +97,20 @@ export class MemberRounds {
 
   /**
    * Runs one duty cycle of a member that has started. Returns the amount of work done.
+   * @param defersSlowTick see `AgentInputs.defersPeriodicWork`
    * @throws AgentTerminationError
    */
-  work(nowNs: number): number {
+  work(nowNs: number, defersSlowTick: boolean): number {
     const { core, logSide, peers } = this.#p;
     let workCount = 0;
     let messageCount = 0;
     const wasFinished = this.isFinished;
     this.isFinished = false;
     try {
-      workCount += this.#slowTickWork(nowNs);
+      workCount += defersSlowTick ? 0 : this.#slowTickWork(nowNs);
       messageCount += peers.consensus.poll();
+      // A follower has no heartbeat of its own to wake for, so its slow tick follows that of the leader.
+      this.#invitesSlowTick = defersSlowTick && !core.hasTicked && !core.isLeader && nowNs >= this.#slowTickDeadlineNs;
       workCount += logSide.pollServices() + this.#p.changes.poll();
       messageCount += logSide.work(nowNs);
       if (!core.isInElection && !core.isLeader) {
@@ -113,10 +121,12 @@ export class MemberRounds {
         messageCount += this.#ingressWork(nowNs);
       }
       workCount += this.#procedureWork();
-      // Reads and their checks bypass the core.
-      if (!(wasFinished && messageCount > 0 && workCount === 0 && this.#isTickCurrent)) {
+      // Reads and their checks bypass the core. An unchanged position is repeated with the reports of the slow tick.
+      const mayWait = this.#invitesSlowTick ? !this.#hasRecorded : messageCount > 0 && this.#isTickCurrent;
+      if (!(wasFinished && workCount === 0 && mayWait)) {
         this.#tickCore();
       }
+      this.#p.announcements.poll(nowNs);
       workCount += this.#p.extension?.work(nowNs) ?? 0;
       this.isFinished = workCount === 0 && !logSide.isBehind && !this.#isBusy && this.#p.extension === undefined;
     } catch (error) {
@@ -126,14 +136,16 @@ export class MemberRounds {
   }
 
   /** See `DispatchedAgent.hasInput`. */
-  hasInput(nowNs: number): boolean {
-    const hasRecorded = this.#p.logSide.recording.position !== this.#tick.appendPosition;
-    return !this.isFinished || hasRecorded || nowNs >= this.#slowTickDeadlineNs;
+  hasInput(): boolean {
+    return !this.isFinished || this.#hasRecorded;
   }
 
   /** See `Agent.nextDeadlineNs`. The deadline is now, unless the member is only waiting for messages. */
   nextDeadlineNs(): number {
-    const { background, context, core, logSide } = this.#p;
+    if (this.#invitesSlowTick) {
+      return this.#slowTickDeadlineNs;
+    }
+    const { announcements, background, context, core, logSide, reads } = this.#p;
     const { nowNs } = core;
     if (core.isAwaitingRoom && background.isEmpty) {
       return nowNs + SLOW_TICK_INTERVAL_NS;
@@ -144,7 +156,8 @@ export class MemberRounds {
     const nextTimerNs = core.isLeader
       ? nowNs + logSide.replicated.nsToNextTimer(context.clock)
       : Number.POSITIVE_INFINITY;
-    return Math.min(core.nextDeadlineNs, nextTimerNs, this.#p.extension?.nextDeadlineNs ?? nextTimerNs);
+    const extensionNs = this.#p.extension?.nextDeadlineNs ?? nextTimerNs;
+    return Math.min(core.nextDeadlineNs, nextTimerNs, announcements.deadlineNs, reads.deadlineNs, extensionNs);
   }
 
   /** Reads the messages of services. While a member starts, this is all that its duty cycle does. */
@@ -264,6 +277,10 @@ export class MemberRounds {
       !background.isEmpty ||
       clients.sessions.haveNews(core.isLeader)
     );
+  }
+
+  get #hasRecorded(): boolean {
+    return this.#p.logSide.recording.position !== this.#tick.appendPosition;
   }
 
   #isEager(nowNs: number): boolean {

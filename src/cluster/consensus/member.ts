@@ -27,6 +27,7 @@ import { Roster } from './member/roster.ts';
 import { SelfRepair } from './member/self-repair.ts';
 import { StopSnapshot } from './member/stop-snapshot.ts';
 import { MemberRounds } from './member-rounds.ts';
+import { CommitAnnouncements } from './peers/commit-announcements.ts';
 import { SumsRelay } from './peers/sums-relay.ts';
 import type { Resources } from './resources.ts';
 import { ServicePositions } from './services/service-positions.ts';
@@ -172,6 +173,7 @@ export class Member {
       replicateStandbySnapshots: copyStandbySnapshots,
       validateRecordingLog: () => validateRecordingLog({ ...base, archive, recordingLog, planner }),
     });
+    const announcements = new CommitAnnouncements({ context, view: core, links, backlog: logSide.backlog });
     const executor = new ActionPerformer({
       ...base,
       events: peers.events,
@@ -181,7 +183,7 @@ export class Member {
       replicated,
       services,
       admission,
-      links,
+      announcements,
       clocks,
       catchups,
       log,
@@ -233,6 +235,7 @@ export class Member {
       ...base,
       core,
       liveness,
+      announcements,
       disk,
       progress: new LeaderProgress({
         ...base,

@@ -221,7 +221,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
 
   private doServiceWork(nowNs: number): number {
     let workCount = 0;
-    if (this.checkForClockTick(nowNs)) {
+    if (this.checkForClockTick(nowNs, this.inputs.defersPeriodicWork)) {
       workCount += this.pollConsensusModule();
       this.comparison?.poll(nowNs);
       this.handlerTimes?.tick();
@@ -291,9 +291,9 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
    * Does the work that is due once per millisecond. Returns whether it was due.
    * @throws AgentTerminationError when the driver or the consensus module is gone
    */
-  private checkForClockTick(nowNs: number): boolean {
+  private checkForClockTick(nowNs: number, isDeferred: boolean = false): boolean {
     this.checkAeron();
-    if (nowNs - this.lastSlowTickNs <= MILLISECOND_NS) {
+    if (isDeferred || nowNs - this.lastSlowTickNs <= MILLISECOND_NS) {
       return false;
     }
     this.lastSlowTickNs = nowNs;

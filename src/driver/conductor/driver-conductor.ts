@@ -188,14 +188,14 @@ export class DriverConductor implements Agent, ConductorRequests {
     return streamCount === 0 && !hasIpcWork && this.#ctx.requests.isEmpty && this.#ctx.toDriverCommands.size() === 0;
   }
 
-  doWork(nowNs: number = this.#ctx.platform.clock.nanoTime()): number {
+  doWork(nowNs: number = this.#ctx.platform.clock.nanoTime(), defersPeriodicWork: boolean = false): number {
     this.#trackTime(nowNs);
-    let workCount = this.#processTimers(nowNs);
+    let workCount = defersPeriodicWork ? 0 : this.#processTimers(nowNs);
     workCount += this.#drainRequests();
     workCount += this.#clientCommandAdapter.resume();
     workCount += this.#drainCommandsAndImages(nowNs);
     workCount += this.#reResolutions.poll();
-    workCount += this.#trackStreamPositions(nowNs);
+    workCount += this.#trackStreamPositions(nowNs, defersPeriodicWork);
     return workCount + this.#logFreer.freeSome() + this.#ctx.logFactory.takeSpace();
   }
 
@@ -387,7 +387,7 @@ export class DriverConductor implements Agent, ConductorRequests {
     }
   }
 
-  #trackStreamPositions(nowNs: number): number {
+  #trackStreamPositions(nowNs: number, defersPeriodicWork: boolean): number {
     const { readyImages, readyPublications, readyIpcPublications } = this.#resources;
     if (this.#isSpaceScarce !== this.#ctx.logFactory.isScarce) {
       this.#isSpaceScarce = !this.#isSpaceScarce;
@@ -406,7 +406,7 @@ export class DriverConductor implements Agent, ConductorRequests {
         this.#onStreamError(entry.item, error);
       }
     }
-    for (const entry of readyPublications.readyAt(nowNs)) {
+    for (const entry of readyPublications.readyAt(nowNs, defersPeriodicWork)) {
       try {
         workCount += entry.item.updatePublisherLimit();
         readyPublications.rest(entry, nowNs, entry.item.idleUntilNs);

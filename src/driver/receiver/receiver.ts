@@ -84,7 +84,7 @@ export class Receiver implements Agent, PendingSetups {
     this.reResolutionDeadlineNs = nowNs + this.ctx.reResolutionCheckIntervalNs;
   }
 
-  doWork(nowNs: number = this.ctx.platform.clock.nanoTime()): number {
+  doWork(nowNs: number = this.ctx.platform.clock.nanoTime(), defersPeriodicWork: boolean = false): number {
     this.cachedNanoClock.update(nowNs);
     this.dutyCycleTracker.measureAndUpdate(nowNs);
 
@@ -93,7 +93,7 @@ export class Receiver implements Agent, PendingSetups {
       this.bytesReceived.getAndAddRelease(bytesReceived);
     }
     let workCount = bytesReceived;
-    const ready = this.readySet.readyAt(nowNs);
+    const ready = this.readySet.readyAt(nowNs, defersPeriodicWork);
     for (let i = ready.length - 1; i >= 0; i--) {
       const entry = ready[i]!;
       workCount += this.serveImage(entry.item, nowNs);

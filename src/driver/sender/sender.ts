@@ -84,13 +84,13 @@ export class Sender implements Agent {
     return this.readySet.ready().length === 0;
   }
 
-  doWork(nowNs: number = this.context.platform.clock.nanoTime()): number {
+  doWork(nowNs: number = this.context.platform.clock.nanoTime(), defersPeriodicWork: boolean = false): number {
     const { context } = this;
     context.cachedNanoClock.update(nowNs);
     this.dutyCycleTracker.measureAndUpdate(nowNs);
 
     const shortSendsBefore = this.shortSends.getPlain();
-    const bytesSent = this.doSend(nowNs);
+    const bytesSent = this.doSend(nowNs, defersPeriodicWork);
     context.readableSockets.hasSent = bytesSent > 0;
     let bytesReceived = 0;
     if (
@@ -171,8 +171,8 @@ export class Sender implements Agent {
   }
 
   /** Lets every ready publication send, starting with a different one each time. Returns the number of bytes sent. */
-  private doSend(nowNs: number): number {
-    const ready = this.readySet.readyAt(nowNs);
+  private doSend(nowNs: number, defersPeriodicWork: boolean): number {
+    const ready = this.readySet.readyAt(nowNs, defersPeriodicWork);
     const { length } = ready;
     if (this.roundRobinIndex >= length) {
       this.roundRobinIndex = 0;

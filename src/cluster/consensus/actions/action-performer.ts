@@ -18,9 +18,9 @@ import type { Roster } from '../member/roster.ts';
 import type { ModuleCounters } from '../module-counters.ts';
 import type { Admission } from '../peers/admission.ts';
 import type { CatchupReplays } from '../peers/catchup-replays.ts';
+import type { CommitAnnouncements } from '../peers/commit-announcements.ts';
 import type { ConsensusEvents } from '../peers/consensus-events.ts';
 import type { MemberClocks } from '../peers/member-clocks.ts';
-import type { MemberLinks } from '../peers/member-links.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { Services } from '../services/services.ts';
 import type { LogActions } from './log-actions.ts';
@@ -35,7 +35,7 @@ export interface ActionPerformerParts {
   readonly replicated: ReplicatedState;
   readonly services: Services;
   readonly admission: Admission;
-  readonly links: MemberLinks;
+  readonly announcements: CommitAnnouncements;
   /** undefined unless the members agree on the cluster time. */
   readonly clocks: MemberClocks | undefined;
   readonly catchups: CatchupReplays;
@@ -75,7 +75,7 @@ export class ActionPerformer implements ActionExecutor {
         if (action.message.type === 'canvassPosition' || action.message.type === 'vote') {
           parts.clocks?.tell(action.to);
         }
-        return parts.links.send(action.to, action.message);
+        return parts.announcements.send(action.to, action.message);
       case 'appendNewLeadershipTermEvent':
         parts.admission.onQuorumJoined();
         return this.#appendNewLeadershipTermEvent(action);

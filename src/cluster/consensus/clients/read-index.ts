@@ -8,6 +8,7 @@ import {
 } from '../../codecs/mod.ts';
 import { framedLength } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
+import { quorumThreshold } from '../core/quorum.ts';
 import { type LeaderCheck, ReadQuorum } from '../core/read-quorum.ts';
 import type { MemberView } from '../member/member-view.ts';
 import type { Roster } from '../member/roster.ts';
@@ -18,6 +19,8 @@ const MAX_WAITING_LENGTH = MIB;
 const RESERVED_LENGTH = 16 * KIB;
 /** When a round takes longer, reads use the log: the quorum may now include members that do not answer checks. */
 const OVERDUE_NS = 500 * MILLISECOND_NS;
+/** A round first asks only the followers that confirmed the last one. It asks the others if those take longer than this. */
+const ASK_ALL_AFTER_NS = MILLISECOND_NS;
 const HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 /** The offset of the template id and the schema id in a message header. */
 const KIND_OFFSET = 2;
@@ -58,7 +61,10 @@ export class ReadIndex {
   #isSupported = false;
   #isRunning = false;
   #begunNs = 0;
-  #sentNs = 0;
+  #askAgainNs = 0;
+  /** The followers that were the first to echo a round, as many as its quorum needed. */
+  readonly #quickIds: number[] = [];
+  #asksQuickOnly: boolean = false;
   #waitingLength = 0;
 
   constructor(parts: ReadIndexParts) {
@@ -70,12 +76,18 @@ export class ReadIndex {
     return this.#isRunning && this.#p.view.nowNs - this.#begunNs > OVERDUE_NS;
   }
 
+  /** The time at which the other followers are asked. Later repeats share the wake-up of a heartbeat. */
+  get deadlineNs(): number {
+    return this.#isRunning && this.#asksQuickOnly && this.#isLeading ? this.#askAgainNs : Number.POSITIVE_INFINITY;
+  }
+
   onAcceptReads(leadershipTermId: number, kind: number): void {
     if (this.#p.context.serviceCount === 1) {
       this.#termId = leadershipTermId;
       this.#kind = kind;
       this.#isSupported = false;
       this.#isRunning = false;
+      this.#quickIds.length = 0;
     }
   }
 
@@ -120,8 +132,12 @@ export class ReadIndex {
   }
 
   onLeaderCheck(check: LeaderCheck): void {
+    const { memberId, round } = check;
+    const hadEchoed = this.#quorum.hasEchoed(memberId);
     if (this.#quorum.onCheck(check)) {
-      this.#send(check.memberId, check.round);
+      this.#send(memberId, round);
+    } else if (!hadEchoed && this.#quorum.hasEchoed(memberId) && this.#quickIds.length < this.#neededEchoes) {
+      this.#quickIds.push(memberId);
     }
   }
 
@@ -130,7 +146,7 @@ export class ReadIndex {
     if (this.#termId === undefined || !this.#isLeading) {
       return 0;
     }
-    const { context, view } = this.#p;
+    const { view } = this.#p;
     const workCount = this.#confirm();
     if (!this.#isRunning && (this.#waitingLength > 0 || !this.#isSupported)) {
       this.#quorum.begin();
@@ -138,10 +154,12 @@ export class ReadIndex {
       this.#waitingLength = 0;
       this.#begunNs = view.nowNs;
       this.#begunLength = this.passedLength;
-    } else if (!this.#isRunning || view.nowNs - this.#sentNs < context.leaderHeartbeatIntervalNs) {
+      this.#askQuickFollowers();
+    } else if (this.#isRunning && view.nowNs >= this.#askAgainNs) {
+      this.#askAllFollowers();
+    } else {
       return workCount;
     }
-    this.#askFollowers();
     return 1 + this.#confirm();
   }
 
@@ -150,9 +168,27 @@ export class ReadIndex {
     return view.isLeader && !view.isInElection && view.leadershipTermId === this.#termId;
   }
 
-  #askFollowers(): void {
-    const { roster, view } = this.#p;
-    this.#sentNs = view.nowNs;
+  get #neededEchoes(): number {
+    return quorumThreshold(this.#p.roster.voters.length) - 1;
+  }
+
+  #askQuickFollowers(): void {
+    const ids = this.#quickIds;
+    this.#asksQuickOnly = true;
+    this.#askAgainNs = this.#begunNs + ASK_ALL_AFTER_NS;
+    if (ids.length < this.#neededEchoes) {
+      ids.length = 0;
+      this.#askAllFollowers();
+    }
+    for (let id = ids.pop(); id !== undefined; id = ids.pop()) {
+      this.#send(id, this.#quorum.round);
+    }
+  }
+
+  #askAllFollowers(): void {
+    const { context, roster, view } = this.#p;
+    this.#asksQuickOnly = false;
+    this.#askAgainNs = view.nowNs + context.leaderHeartbeatIntervalNs;
     for (const { id } of roster.voters) {
       if (!this.#quorum.hasEchoed(id)) {
         this.#send(id, this.#quorum.round);
