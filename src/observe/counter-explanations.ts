@@ -4,6 +4,8 @@ import {
   BUSY_SERVICE_TYPE_ID,
   CLOCK_DIFFERENCE_TYPE_ID,
   HELD_TIME_TYPE_ID,
+  LIMIT_TYPE_ID,
+  LIMITS,
   OVERLOADED_TYPE_ID,
   SERVICE_COST_TYPE_ID,
   SERVICE_READS_TYPE_ID,
@@ -190,6 +192,7 @@ const BY_TYPE: Readonly<Record<number, string>> = {
     'The time that the services need for the committed log that they have not applied, in milliseconds.',
   [HELD_TIME_TYPE_ID]:
     'The total time for which the member has held back calls as the leader of a busy cluster, in milliseconds.',
+  [LIMIT_TYPE_ID]: `What holds back calls at the leader: ${LIMITS.map((name, index) => `${index} ${name}`).join(', ')}.`,
   [OVERLOADED_TYPE_ID]: '1 if the member was a leader at capacity in 8 of the last 10 seconds.',
   [SERVICE_COST_TYPE_ID]:
     'The time that the service has recently needed for a byte of the log, in picoseconds; -1 while it is blocked.',

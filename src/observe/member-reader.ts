@@ -18,6 +18,8 @@ import {
   electionStateName,
   HELD_TIME_TYPE_ID,
   handlerIn,
+  LIMIT_TYPE_ID,
+  LIMITS,
   OVERLOADED_TYPE_ID,
   PICOSECONDS_PER_NS,
   SERVICE_COST_TYPE_ID,
@@ -160,12 +162,14 @@ export class MemberReader {
   }
 }
 
-function loadOf(counters: ClusterCounters): Pick<MemberView, 'isOverloaded' | 'heldMs' | 'backlogMs'> {
+function loadOf(counters: ClusterCounters): Pick<MemberView, 'isOverloaded' | 'limit' | 'heldMs' | 'backlogMs'> {
   const overloaded = counters.valueOf(OVERLOADED_TYPE_ID);
+  const limit = LIMITS[counters.valueOf(LIMIT_TYPE_ID) ?? -1];
   return overloaded === undefined
     ? {}
     : {
         isOverloaded: overloaded === 1 && counters.valueOf(Type.CLUSTER_NODE_ROLE_TYPE_ID) === ClusterRole.LEADER,
+        ...(limit !== undefined && { limit }),
         heldMs: counters.valueOf(HELD_TIME_TYPE_ID),
         backlogMs: counters.valueOf(BACKLOG_TYPE_ID),
       };

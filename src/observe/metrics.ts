@@ -1,3 +1,4 @@
+import { LIMITS } from '../cluster/protocol/mod.ts';
 import { SystemCounterDescriptor as System, AeronCounters as Type } from '../protocol/internal.ts';
 import { explainCounter } from './counter-explanations.ts';
 import { KIT_METRICS } from './kit-metrics.ts';
@@ -208,6 +209,33 @@ const MEMBERS = defineMetrics<MemberView>(
   ],
 );
 
+const LIMITS_OF_MEMBERS = defineMetrics<boolean>(
+  {
+    title: 'Limit of a cluster member',
+    prefix: 'aeron_cluster_',
+    labels: ['cluster', 'member', 'driver', 'limit'],
+    subjectsOf: ({ members }) =>
+      members
+        .filter(({ limit }) => limit !== undefined)
+        .flatMap((member) =>
+          LIMITS.filter((limit) => limit !== 'none').map((limit) => ({
+            view: limit === member.limit,
+            labels: { ...labelsOf(member), limit },
+            counter: () => undefined,
+          })),
+        ),
+    explain,
+  },
+  [
+    [
+      'gauge',
+      'limited',
+      (isBinding) => isBinding,
+      '1 for the limit that holds back calls while the member leads, and 0 for all others.',
+    ],
+  ],
+);
+
 const STANDBYS = defineMetrics<MemberView>(
   {
     title: 'Standby',
@@ -327,6 +355,7 @@ const OBSERVER = defineMetrics<Observation>(
 export const METRICS: readonly MetricGroup[] = [
   ...KIT_METRICS,
   MEMBERS,
+  LIMITS_OF_MEMBERS,
   STANDBYS,
   SERVICES,
   HANDLERS,

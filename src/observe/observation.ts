@@ -8,7 +8,7 @@
  * by text such as '\x1b', but a web page must still escape them.
  */
 
-import type { ServiceReport } from '../cluster/protocol/mod.ts';
+import type { Limit, ServiceReport } from '../cluster/protocol/mod.ts';
 
 /** The components found on one machine. */
 export interface Observation {
@@ -236,6 +236,8 @@ export interface MemberView extends ProcessView {
   readonly heldMs?: number;
   /** The time that its services need for the committed log that they have not applied. */
   readonly backlogMs?: number;
+  /** What has recently held back calls at this member as the leader; missing if the member does not tell. */
+  readonly limit?: Limit;
   readonly services: readonly ServiceView[];
   /** The connected clients of the cluster, if this version shows them in counters. Followers have none. */
   readonly sessions: readonly SessionView[];

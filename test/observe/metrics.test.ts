@@ -217,6 +217,7 @@ describe('the samples of an observation', () => {
         services,
         clockDifferenceMs: -250,
         isOverloaded: true,
+        limit: 'service',
         heldMs: 9500,
         backlogMs: 50,
       }),

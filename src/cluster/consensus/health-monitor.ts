@@ -18,6 +18,7 @@ import {
   REASON_LABEL,
   UNHEALTHY_TYPE_ID,
 } from '../protocol/mod.ts';
+import type { LimitMonitor } from './clients/limit-monitor.ts';
 import { type BacklogCheck, NORMAL_BACKLOG_NS } from './core/backlogs.ts';
 import type { Ailment, HealthCheck } from './core/health.ts';
 import { REPORTS_PER_UNIT, Redirects } from './core/health-reports.ts';
@@ -42,6 +43,7 @@ const MAX_LABEL_REASON_LENGTH = CountersDescriptor.MAX_LABEL_LENGTH - 64;
 interface HealthMonitorParts extends MemberBase {
   readonly aeron: Aeron;
   readonly backlogCounter: AtomicCounter;
+  readonly limits: LimitMonitor;
   readonly core: MemberCore;
   readonly extension: ExtensionHost | undefined;
   readonly clients: ClientSide;
@@ -105,6 +107,7 @@ export class HealthMonitor {
     this.#checkedNs = nowNs;
     core.step(this.#check);
     this.#checkBacklog();
+    this.#p.limits.poll(nowNs);
 
     const { ailment } = health;
     const reason = ailment === 'unavailable service' ? serviceReason : ailment && HEALTH_REASONS[ailment];

@@ -4,6 +4,7 @@ import { openClusterEventLog } from '../../events/mod.ts';
 import { ActionPerformer } from './actions/action-performer.ts';
 import { LogActions } from './actions/log-actions.ts';
 import { LeaderProgress } from './clients/leader-progress.ts';
+import { LimitMonitor } from './clients/limit-monitor.ts';
 import { ReadIndex } from './clients/read-index.ts';
 import type { ConsensusModuleContext } from './context.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
@@ -231,23 +232,25 @@ export class Member {
       recover: () => recover({ ...files, snapshotListener: logSide.handler, replicated, services, counters }),
     });
     const disk = new DiskRoom(context, report);
+    const progress = new LeaderProgress({
+      ...base,
+      log: publisher,
+      commitPosition: counters.commitPosition,
+      backlog: logSide.backlog,
+      positions: new ServicePositions(aeron.countersReader, services, context.logStreamId),
+    });
     this.rounds = new MemberRounds({
       ...base,
       core,
       liveness,
       announcements,
       disk,
-      progress: new LeaderProgress({
-        ...base,
-        log: publisher,
-        commitPosition: counters.commitPosition,
-        backlog: logSide.backlog,
-        positions: new ServicePositions(aeron.countersReader, services, context.logStreamId),
-      }),
+      progress,
       health: new HealthMonitor({
         ...base,
         aeron,
         backlogCounter: counters.backlog,
+        limits: new LimitMonitor({ core, clients, progress, recording, counters }),
         core,
         clients,
         logSide,

@@ -8,6 +8,7 @@ import {
   ClusterError,
   findClusterCounter,
   HELD_TIME_TYPE_ID,
+  LIMIT_TYPE_ID,
   OVERLOADED_TYPE_ID,
 } from '../protocol/mod.ts';
 import type { ConsensusModuleContext } from './context.ts';
@@ -43,6 +44,8 @@ export interface ModuleCounters {
   readonly heldTime: AtomicCounter;
   /** See `OVERLOADED_TYPE_ID`. */
   readonly overloaded: AtomicCounter;
+  /** See `LIMIT_TYPE_ID`. */
+  readonly limit: AtomicCounter;
 }
 
 /**
@@ -89,6 +92,7 @@ export function addModuleCounters(
     backlog: add(BACKLOG_TYPE_ID, 'Cluster backlog in ms'),
     heldTime: add(HELD_TIME_TYPE_ID, 'Cluster ingress held time in ms'),
     overloaded: add(OVERLOADED_TYPE_ID, 'Cluster overloaded'),
+    limit: add(LIMIT_TYPE_ID, 'Cluster ingress limit'),
   };
 }
 

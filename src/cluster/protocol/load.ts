@@ -13,6 +13,24 @@ export const SERVICE_COST_TYPE_ID = 1242;
 /** Type of the counter with the total `framedLength` of the reads that a service has answered or dropped. */
 export const SERVICE_READS_TYPE_ID = 1243;
 
+/** Type of the counter with the index in `LIMITS` of what holds back the calls at a leader; see `LimitMonitor`. */
+export const LIMIT_TYPE_ID = 1244;
+
+/** The reasons for which a leader holds back or refuses calls. Tools of other versions read the indexes, so only append. */
+export const LIMITS = [
+  'none',
+  'service',
+  'disk',
+  'replication',
+  'follower_log',
+  'follower_service',
+  'snapshot',
+  'suspension',
+  'handover',
+  'full_disk',
+] as const;
+export type Limit = (typeof LIMITS)[number];
+
 /** Type of the counter that is 1 while a leader stays at capacity; see `OverloadMonitor`. */
 export const OVERLOADED_TYPE_ID = 1249;
 

@@ -1,7 +1,7 @@
-import { MAX_READY_BACKLOG_MS, secondsText, type TimeUse } from '../../cluster/protocol/mod.ts';
+import { type Limit, MAX_READY_BACKLOG_MS, secondsText, type TimeUse } from '../../cluster/protocol/mod.ts';
 import type { MemberView, ServiceView } from '../observation.ts';
 import type { Facts, MemberFacts } from './facts.ts';
-import { type Finding, joinWords, serviceName } from './rule.ts';
+import { type Finding, joinWords, type NamedFinding, serviceName } from './rule.ts';
 
 /** A service with less recorded work than this waits for the log. */
 const STARVED_NS = 100e6;
@@ -13,26 +13,83 @@ const DOMINANT_SHARE = 0.5;
 /** A backlog of a whole turn of the service keeps its thread awake. */
 const WORKING_BACKLOG_MS = 5;
 const SEE_ALSO = 'See docs/operate/overload.md.';
+/** Members of earlier versions do not name their limit. */
+const UNKNOWN_LIMIT_ADVICE =
+  'Send fewer calls, or make the service faster. A leader also slows down when it lacks CPU time, and for a follower that is ' +
+  'behind, which the metric aeron_cluster_backlog_seconds shows.';
+
+/** What follows "Calls wait for", and what to do about it. */
+const LIMIT_TEXTS: Readonly<Record<Exclude<Limit, 'none'>, readonly [what: string, advice: string]>> = {
+  service: ["the leader's service", 'Send fewer calls, make the service faster, or give the leader more CPU time.'],
+  disk: [
+    "the leader's disk to write and sync the log",
+    'Give the archive a faster disk, or one that no other program uses.',
+  ],
+  replication: [
+    'a majority of the members to store the log',
+    'Check the disks of the followers, and the links to them for delay and loss.',
+  ],
+  follower_log: [
+    'a follower that stores the log too slowly, or is catching up',
+    'This is normal after a member has started. Otherwise check the disk and the link of the member with the lowest ' +
+      'aeron_cluster_append_position_bytes.',
+  ],
+  follower_service: [
+    'a follower whose service is behind',
+    'Give the member with the highest aeron_cluster_backlog_seconds as much CPU time as the leader.',
+  ],
+  snapshot: ['a snapshot', 'Take snapshots less often, or make the state smaller.'],
+  suspension: ['the cluster to be resumed', 'Run `aeron cluster-tool <directory> resume` on the leader.'],
+  handover: [
+    'a leadership transfer, or for members that are stopping',
+    'This ends by itself. If it takes long, check the disks of the followers.',
+  ],
+  full_disk: ['space on a full disk', 'Free space on the disks of the members.'],
+};
 
 export function findOverload({ leader }: Facts): Finding[] {
   if (!leader?.view?.isOverloaded) {
     return [];
   }
   const { id, view } = leader;
+  const texts = textsOf(view);
+  const isService = texts === undefined || view.limit === 'service';
   return [
     {
       sentence: [
-        `The cluster is overloaded: its leader, member ${id}, is at capacity, so further calls have to wait.`,
+        `The cluster is overloaded: its leader, member ${id}, is at capacity, so further calls have to wait${texts ? ` for ${texts[0]}` : ''}.`,
         ...view.services.flatMap(describeTimeUse),
       ].join(' '),
       advice:
-        handlerShare(view) >= DOMINANT_SHARE
+        isService && handlerShare(view) >= DOMINANT_SHARE
           ? `Send fewer calls, or make the handlers faster. This is normal while a batch job runs. ${SEE_ALSO}`
-          : 'Send fewer calls, or make the service faster. A leader also slows down when it lacks CPU time, and for a follower ' +
-            `that is behind, which the metric aeron_cluster_backlog_seconds shows. ${SEE_ALSO}`,
+          : `${texts?.[1] ?? UNKNOWN_LIMIT_ADVICE} ${SEE_ALSO}`,
       evidence: [leader.counterEvidence(`overloaded, has held back calls for ${view.heldMs} ms since its start`)],
     },
   ];
+}
+
+/** A service that is full for less time than an overload takes only has a burst, and an error explains more than its effect. */
+export function findLimit({ leader }: Facts, found: readonly NamedFinding[]): Finding[] {
+  if (leader?.view === undefined || found.some(({ severity }) => severity === 'error')) {
+    return [];
+  }
+  const { id, view } = leader;
+  const texts = textsOf(view);
+  if (texts === undefined || view.isOverloaded || view.limit === 'service') {
+    return [];
+  }
+  return [
+    {
+      sentence: `The leader, member ${id}, holds back calls: they wait for ${texts[0]}.`,
+      advice: `${texts[1]} ${SEE_ALSO}`,
+      evidence: [leader.counterEvidence(`limited by ${view.limit}`)],
+    },
+  ];
+}
+
+function textsOf({ limit = 'none' }: MemberView): readonly [what: string, advice: string] | undefined {
+  return limit === 'none' ? undefined : LIMIT_TEXTS[limit];
 }
 
 export function findBacklogs({ members }: Facts): Finding[] {

@@ -9,7 +9,7 @@ import {
   findUnfinishedElection,
 } from './election-rules.ts';
 import { findUnhealthyMembers } from './health-rule.ts';
-import { findBacklogs, findOverload } from './load-rules.ts';
+import { findBacklogs, findLimit, findOverload } from './load-rules.ts';
 import {
   findDetachedStandbys,
   findEndedComponents,
@@ -73,6 +73,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'split vote', severity: 'error', inCluster: findSplitVote },
   { cause: 'unfinished election', severity: 'warning', isNote: true, inCluster: findUnfinishedElection },
   { cause: 'no leader', severity: 'error', inCluster: findNoLeader },
+  { cause: 'limited cluster', severity: 'warning', isNote: true, inCluster: findLimit },
   { cause: 'election', severity: 'past', inCluster: findElections },
   { cause: 'wrong clock', severity: 'warning', inCluster: findWrongClocks },
   { cause: 'clock jump', severity: 'warning', inCluster: findClockJump },

@@ -80,6 +80,7 @@ describe('a consensus module that is launched', () => {
     assert.deepEqual(labels(), [
       '1240 Cluster backlog in ms',
       '1241 Cluster ingress held time in ms',
+      '1244 Cluster ingress limit',
       '1249 Cluster overloaded',
       '200 Consensus Module state',
       '201 Cluster node role',

@@ -438,6 +438,20 @@ export const REMEDIES: readonly Remedy[] = [
     },
   ],
   [
+    'limited cluster',
+    healthy({ fileSyncLevel: 1, consensusModuleOf: () => ({ logChannel: 'aeron:udp?term-length=64k' }) }),
+    async ({ cluster, stage, members: [, ...followers] }) => {
+      const client = await stage.client();
+      const setLatency = (syncLatencyNs: number) => followers.map(({ disk }) => disk.set({ syncLatencyNs }));
+      setLatency(300e6);
+      for (let i = 0; i < 200; i++) {
+        client.send('x'.repeat(1000)).catch(() => {});
+      }
+      await cluster.shows(/holds back calls: they wait for a follower/, /check the disk/);
+      setLatency(0);
+    },
+  ],
+  [
     'member backlog',
     healthy(),
     async ({ cluster, stage, members: [, follower] }) => {

@@ -1,5 +1,6 @@
 import { MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { IngressWindow, type Progress } from './ingress-window.ts';
+import type { Hold } from './limit-monitor.ts';
 
 /** The work that a session may add in one round, apart from the message that exceeds it. */
 const QUANTUM_NS = 2 * MILLISECOND_NS;
@@ -52,19 +53,20 @@ export class IngressAdmission {
     }
   }
 
-  /** Whether the next message of a session may be taken. */
-  admits(turn: SessionTurn): boolean {
+  /** Returns why the next message of a session has to wait. */
+  check(turn: SessionTurn): Hold {
     if (turn.round !== this.#round) {
       turn.round = this.#round;
       turn.spentNs = 0;
     }
-    if (this.#window === undefined || (turn.spentNs < QUANTUM_NS && this.#window.hasRoom)) {
-      return true;
+    const hold = this.#window?.hold ?? 'none';
+    if (hold === 'none' && (this.#window === undefined || turn.spentNs < QUANTUM_NS)) {
+      return hold;
     }
     turn.heldSinceNs = this.#nowNs - this.waitedNs(turn);
     turn.heldCycle = this.#cycle;
     this.isHolding = true;
-    return false;
+    return hold === 'none' ? 'turn' : hold;
   }
 
   onTaken(turn: SessionTurn, length: number): void {
@@ -73,7 +75,7 @@ export class IngressAdmission {
 
   /** Called after a pass over all sessions. Begins the next round if sessions wait only for that, and returns whether it did. */
   nextRound(): boolean {
-    if (!this.isHolding || this.#window?.hasRoom !== true) {
+    if (!this.isHolding || this.#window?.hold !== 'none') {
       return false;
     }
     this.isHolding = false;

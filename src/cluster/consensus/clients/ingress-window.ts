@@ -1,4 +1,5 @@
 import { MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
+import type { Hold } from './limit-monitor.ts';
 
 /** The work that may wait for the service. It covers ten of its turns, and is half of what a client of the kit queues. */
 const QUEUE_NS = 50 * MILLISECOND_NS;
@@ -62,8 +63,12 @@ export class IngressWindow {
     return this.#roomNs <= 0 || this.#pacedUntilNs > this.#nowNs;
   }
 
-  get hasRoom(): boolean {
-    return !this.isSaturated && this.#unappliedCount < this.#maxCount;
+  /** Why no more may be logged now. */
+  get hold(): Hold {
+    if (this.#pacedUntilNs > this.#nowNs) {
+      return 'follower_service';
+    }
+    return !this.isSaturated && this.#unappliedCount < this.#maxCount ? 'none' : 'pipeline';
   }
 
   /** Called in each duty cycle, before messages are taken. */

@@ -25,6 +25,11 @@ export class LeaderProgress {
     this.#p = parts;
   }
 
+  /** Whether the services had committed work left at the last `read`. */
+  get isServiceBehind(): boolean {
+    return this.#progress.applied < this.#progress.committed;
+  }
+
   /** Returns undefined unless this member leads, takes messages, and knows what they cost. */
   read(): Progress | undefined {
     const { backlog, commitPosition, log, positions, reads, view } = this.#p;

@@ -20,6 +20,7 @@ import type { EgressPublisher } from '../clients/egress-publisher.ts';
 import type { IngressListener } from '../clients/ingress-adapter.ts';
 import type { IngressAdmission } from '../clients/ingress-admission.ts';
 import type { IngressLimits } from '../clients/ingress-limits.ts';
+import type { Hold } from '../clients/limit-monitor.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import { hostOf } from '../clients/session-ingress.ts';
 import type { ConsensusModuleContext } from '../context.ts';
@@ -52,6 +53,8 @@ export interface IngressHandlerParts {
 
 /** Handles the messages of clients. A message of another term than this leader's is ignored. */
 export class IngressHandler implements IngressListener {
+  /** Why a message that the leader was willing to take had to wait in the last poll. */
+  hold: Hold = 'none';
   readonly #p: IngressHandlerParts;
   /** The cluster time for all messages of a poll, because reading the clocks costs as much as appending a message. */
   #time: bigint | undefined;
@@ -65,6 +68,7 @@ export class IngressHandler implements IngressListener {
   }
 
   onPoll(): void {
+    this.hold = 'none';
     this.#time = undefined;
   }
 
@@ -110,7 +114,9 @@ export class IngressHandler implements IngressListener {
     if (this.#intake === 'hold') {
       return ABORT;
     }
-    if (!admission.admits(session.turn) && !this.#p.pause.collects(buffer, offset)) {
+    const hold = admission.check(session.turn);
+    if (hold !== 'none' && !this.#p.pause.collects(buffer, offset)) {
+      this.hold = hold;
       this.#p.limits.onHeld(session, header.image!);
       return ABORT;
     }
@@ -130,6 +136,7 @@ export class IngressHandler implements IngressListener {
       return CONTINUE;
     }
     if (position <= 0) {
+      this.hold = log.hold;
       return ABORT;
     }
     admission.onTaken(session.turn, framedLength(length));

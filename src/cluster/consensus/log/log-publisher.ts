@@ -15,6 +15,7 @@ import {
   TimerEventEncoder,
 } from '../../codecs/mod.ts';
 import { ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
+import type { Hold } from '../clients/limit-monitor.ts';
 import type { MemberList } from '../core/member-list.ts';
 import { encodeMemberList, memberListLength } from './member-list-entry.ts';
 
@@ -79,6 +80,11 @@ export class LogPublisher {
   /** The end of the log; 0 while there is no publication. */
   get position(): number {
     return this.#publication?.position ?? 0;
+  }
+
+  /** Why `appendMessage` has returned no position. */
+  get hold(): Hold {
+    return this.position >= this.messageLimit ? 'follower_log' : 'pipeline';
   }
 
   get sessionId(): number {

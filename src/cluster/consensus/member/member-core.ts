@@ -1,6 +1,6 @@
 import { machineClock, NULL_VALUE } from '../../../agrona/internal.ts';
 import type { Clock } from '../../../platform/mod.ts';
-import type { ConsensusModuleState } from '../../protocol/mod.ts';
+import type { ConsensusModuleState, Limit } from '../../protocol/mod.ts';
 import { ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
@@ -140,6 +140,15 @@ export class MemberCore implements MemberView {
 
   get intake(): Intake {
     return this.isHeld ? 'hold' : (this.#core?.intake ?? 'take');
+  }
+
+  /** Why the `intake` is not to take new work. */
+  get intakeLimit(): Limit {
+    const { intake } = this;
+    if (intake === 'take') {
+      return 'none';
+    }
+    return intake === 'hold' && (this.isHeld || this.isHandingOver) ? 'handover' : 'full_disk';
   }
 
   /** See `ConsensusCore.isHandingOver`. */

@@ -13,6 +13,7 @@ import { IngressAdmission } from '../clients/ingress-admission.ts';
 import { IngressChannels } from '../clients/ingress-channels.ts';
 import { IngressLimits } from '../clients/ingress-limits.ts';
 import type { LeaderProgress } from '../clients/leader-progress.ts';
+import type { Hold } from '../clients/limit-monitor.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import { SessionEvents } from '../clients/session-events.ts';
 import { PublishedSessionResponse, type SessionResponse } from '../clients/session-response.ts';
@@ -42,6 +43,7 @@ export class ClientSide {
   readonly #reads: ReadIndex;
   readonly #limits: IngressLimits;
   readonly #heldTime: AtomicCounter;
+  readonly #handler: IngressHandler;
   readonly #adapter: IngressAdapter;
 
   constructor(base: MemberBase & { readonly reads: ReadIndex }, { aeron, counters }: Resources, log: LogPublisher) {
@@ -72,8 +74,14 @@ export class ClientSide {
       authorisation: this.requests.authorisationService,
       controlToggle: counters.controlToggle,
     });
+    this.#handler = handler;
     this.#adapter = new IngressAdapter(handler, context.ingressFragmentLimit);
     this.ingress = new IngressChannels(aeron, context, this.#adapter, (image) => handler.onUnavailableImage(image));
+  }
+
+  /** See `IngressHandler.hold`. */
+  get hold(): Hold {
+    return this.#handler.hold;
   }
 
   /** Reads the messages of clients. Polls again while there are many, or while sessions wait for the next round. */

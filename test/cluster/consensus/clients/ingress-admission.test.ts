@@ -48,7 +48,7 @@ class TestLeader {
     this.admission.begin(this.nowNs, this.progress);
     do {
       for (const session of this.sessions) {
-        for (; session.waiting > 0 && this.admission.admits(session.turn); session.waiting--) {
+        for (; session.waiting > 0 && this.admission.check(session.turn) === 'none'; session.waiting--) {
           this.admission.onTaken(session.turn, LENGTH);
           this.#log.push({ session, commitNs: this.nowNs + this.#delayNs });
           this.progress.admitted += LENGTH;
