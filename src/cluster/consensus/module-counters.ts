@@ -62,6 +62,12 @@ export function addModuleCounters(
   const T = AeronCounters;
   checkAlone(aeron.countersReader, clusterId, context.aeronDirectoryName);
   const add = (typeId: number, name: string) => awaitCounter(asyncAddClusterCounter(aeron, typeId, name, clusterId));
+  // They share a round trip to the driver. Another one would delay the start, and so change the run of each simulation seed.
+  const addVerdicts = (): Pick<ModuleCounters, 'limit' | 'overloaded'> => {
+    const overloadedId = asyncAddClusterCounter(aeron, OVERLOADED_TYPE_ID, 'Cluster overloaded', clusterId);
+    const limitId = asyncAddClusterCounter(aeron, LIMIT_TYPE_ID, 'Cluster ingress limit', clusterId);
+    return { overloaded: awaitCounter(overloadedId), limit: awaitCounter(limitId) };
+  };
   return {
     state: add(T.CLUSTER_CONSENSUS_MODULE_STATE_TYPE_ID, 'Consensus Module state'),
     electionState: add(T.CLUSTER_ELECTION_STATE_TYPE_ID, 'Cluster election state'),
@@ -91,8 +97,7 @@ export function addModuleCounters(
     ),
     backlog: add(BACKLOG_TYPE_ID, 'Cluster backlog in ms'),
     heldTime: add(HELD_TIME_TYPE_ID, 'Cluster ingress held time in ms'),
-    overloaded: add(OVERLOADED_TYPE_ID, 'Cluster overloaded'),
-    limit: add(LIMIT_TYPE_ID, 'Cluster ingress limit'),
+    ...addVerdicts(),
   };
 }
 
