@@ -3,14 +3,11 @@ import { measureKit, resultOf } from './application/kit.ts';
 import { BLOCK_LENGTH, type Load, measureShop, type Shop, WINDOWS } from './application/phases.ts';
 import { postgresShop } from './application/postgres.ts';
 import { redisShop } from './application/redis.ts';
-import { type Benchmark, inTurn } from './compare.ts';
-import type { Measure, Side } from './measurement.ts';
-import { findProgram } from './peers.ts';
-import { headingOf, median, type Result, rowOf, sortedValues, spread } from './table.ts';
+import type { Benchmark } from './compare.ts';
+import type { Side } from './measurement.ts';
+import { bestWindow, type Run, rateOf, requireProgram, row, sideBySide, timeRow } from './side-by-side.ts';
 
-type Run = (stage: Stage, seconds: number) => Promise<Measure>;
-
-const LOADS: readonly Load[] = ['add', 'place', 'latest', 'paced', 'store'];
+const LOADS: readonly Load[] = ['cold', 'add', 'place', 'latest', 'warm', 'store'];
 const RATES = [
   ['add', 'Increments per second', 1],
   ['place', 'Orders per second', 1],
@@ -30,14 +27,16 @@ export const application: Benchmark = {
     [
       ...RATES.flatMap(([load, title, scale]) => [
         row(result, `${title}, at best`, (rounds) => {
-          const window = bestWindow(rounds, load);
+          const window = bestWindow(rounds, WINDOWS[load], `${load}-`);
           return `${rateOf(rounds, `${load}-${window}-rate`, scale)} with ${window}`;
         }),
         row(result, 'The same with 16 in flight', (rounds) => rateOf(rounds, `${load}-16-rate`, scale)),
       ]),
       timeRow(result, 'Writes of 8 KiB with 200 in flight, p99', 'store-200-p99'),
-      timeRow(result, 'An order after each pause of 10 ms, p50', 'paced-1-p50'),
-      timeRow(result, 'The same, p99', 'paced-1-p99'),
+      timeRow(result, 'An order after each pause of 10 ms, cold, p50', 'cold-1-p50'),
+      timeRow(result, 'The same, p99', 'cold-1-p99'),
+      timeRow(result, 'An order after each pause of 10 ms, warm, p50', 'warm-1-p50'),
+      timeRow(result, 'The same, p99', 'warm-1-p99'),
       timeRow(result, "The handler's CPU time per order", 'handler'),
     ].join('\n'),
 };
@@ -58,54 +57,16 @@ export const telemetry: Benchmark = {
       .join('\n'),
 };
 
-function sideBySide(name: string, systems: Readonly<Record<string, Run>>): Omit<Benchmark, 'rows'> {
-  return {
-    names: [name],
-    defaults: { rounds: 3, seconds: 3 },
-    async run({ only, rounds, seconds }, onResult) {
-      const wanted = Object.keys(systems)
-        .filter((system) => system !== 'baseline' || process.env['BENCH_BASELINE'] !== undefined)
-        .filter((system) => only.length === 0 || only.some((text) => system.includes(text)));
-      onResult({ name, sides: await inTurn(name, wanted, rounds, (stage, each) => systems[each]!(stage, seconds)) });
-      return 0;
-    },
-    heading: (sides) => headingOf(['Median (range)', ...sides]),
-  };
-}
-
 function kitOf(side: Side): Run {
   return async (stage, seconds) => ({
-    ...(await resultOf(stage, side, 'handler-main', {})),
+    ...(await resultOf(stage, side, 'application/handler-main', {})),
     ...(await measureKit(stage, side, { loads: LOADS.join(), seconds })),
   });
 }
 
 function peerOf(name: string, start: (stage: Stage, program: string) => Promise<Shop & AsyncDisposable>): Run {
   return async (stage, seconds) => {
-    const program = findProgram(name);
-    if (program === undefined) {
-      throw new Error(`${name} is not on the PATH: install it, or choose other systems with --only`);
-    }
-    await using shop = await start(stage, program);
+    await using shop = await start(stage, requireProgram(name));
     return await measureShop(shop, LOADS, seconds);
   };
-}
-
-function row({ sides }: Result, title: string, cell: (rounds: readonly Measure[]) => string): string {
-  return rowOf([title, ...Object.values(sides).map(cell)]);
-}
-
-function timeRow(result: Result, title: string, key: string): string {
-  return row(result, title, (rounds) => (key in rounds[0]! ? spread(key, sortedValues(rounds, key)) : ''));
-}
-
-function bestWindow(rounds: readonly Measure[], load: keyof typeof WINDOWS): number {
-  const rateAt = (window: number) => median(sortedValues(rounds, `${load}-${window}-rate`));
-  return WINDOWS[load].toSorted((a, b) => rateAt(b) - rateAt(a))[0]!;
-}
-
-function rateOf(rounds: readonly Measure[], key: string, scale: number): string {
-  const rates = sortedValues(rounds, key);
-  const show = (rate: number) => (scale * rate).toLocaleString('en-US', { maximumSignificantDigits: 3 });
-  return `${show(median(rates))}${rates.length > 1 ? ` (${show(rates[0]!)} to ${show(rates.at(-1)!)})` : ''}`;
 }

@@ -25,11 +25,13 @@ import { keeper } from './results.ts';
 import { saturation } from './saturation.ts';
 import { prepareBaseline } from './start-program.ts';
 import { summary } from './summary.ts';
+import { tpcc } from './tpcc.ts';
 import { ipc, udp } from './transport.ts';
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   overview,
   application,
+  tpcc,
   telemetry,
   summary: comparison(summary),
   ipc: comparison(ipc),
@@ -58,10 +60,10 @@ const USAGE = `usage: npm run bench -- [benchmark ...] [options]
 benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which takes about a minute
   --only <text>     only rows whose names contain this text; given several times, all of them
                     in counts and latency: the floor, and the systems whose names contain any of the texts
-                    in application: the systems whose names contain any of the texts
+                    in application and tpcc: the systems whose names contain any of the texts
                     in network: a link, such as '30 ms, 1 %' or 'no loss', or a system, such as kit or TCP
   --rounds <count>  how often each side has its turn; 3 by default, 5 in latency, 1 in overview, counts, network, peers, commits,
-                    reads, overload and saturation
+                    reads, overload, saturation and tpcc
   --seconds <time>  how long to measure, after a warm-up of the same length; 4 by default, 1 in the overview, 2 in latency,
                     3 in rates and application, 12 in commits and reads; latency warms up with a fixed number of calls, and overload for 2 s;
                     in saturation: the load before each operation, 2 by default
@@ -69,7 +71,7 @@ benchmarks: ${Object.keys(BENCHMARKS).join(', ')}; the first by default, which t
   --profile         our side alone, in one round, with the share of each component in its time
 AERONMD=<path> names upstream's C driver
 BENCH_BASELINE=<folder> compares with another clone of this project, which must be built, instead of Java's Aeron;
-  application, counts, latency, rates and telemetry measure it in addition`;
+  application, counts, latency, rates, telemetry and tpcc measure it in addition`;
 
 try {
   process.exit(await main(process.argv.slice(2)));

@@ -18,10 +18,12 @@ export interface Shop {
 export const BLOCK_LENGTH = 8192;
 /** The numbers of calls in flight. Each load is warmed up with the last one. */
 export const WINDOWS = { add: [16, 1000], place: [16, 64, 1000], latest: [16, 64, 1000], store: [16, 200] } as const;
-export type Load = keyof typeof WINDOWS | 'paced';
+export type Load = keyof typeof WINDOWS | 'cold' | 'warm';
 const PAUSE_MS = 10;
+/** V8 optimizes a function after some thousand calls, and a busy cluster runs much of the path of a call only once per batch. */
+const WARM_UP_CALLS = 10_000;
 
-/** Runs loads one after another, and checks all results. Returns `<load>-<window>-rate`, `-p50` and `-p99`. */
+/** Runs loads one after another, and checks all results. Returns `<load>-<window>-rate`, `-p50` and `-p99`. 'cold' must be first. */
 export async function measureShop(shop: Shop, loads: readonly Load[], seconds: number) {
   const block = new Uint8Array(randomBytes(BLOCK_LENGTH));
   let [count, orders, reads] = [0, 0, 0];
@@ -35,7 +37,8 @@ export async function measureShop(shop: Shop, loads: readonly Load[], seconds: n
       return shop.add();
     },
     place,
-    paced: place,
+    cold: place,
+    warm: place,
     latest: async () => {
       const customer = `customer-${reads++ % CUSTOMERS}`;
       const rows = await shop.latest(customer);
@@ -47,12 +50,18 @@ export async function measureShop(shop: Shop, loads: readonly Load[], seconds: n
   const measure: Record<string, number> = {};
   for (const load of loads) {
     while (load === 'latest' && orders < 20 * CUSTOMERS) {
-      await run(place, 64, 1, 0);
+      await runCalls(place, 64, 1, 0);
     }
-    const [windows, pauseMs] = load === 'paced' ? [[1], PAUSE_MS] : [WINDOWS[load], 0];
-    await run(calls[load], windows.at(-1)!, seconds, pauseMs);
+    const isPaced = load === 'cold' || load === 'warm';
+    const [windows, pauseMs] = isPaced ? [[1], PAUSE_MS] : [WINDOWS[load], 0];
+    for (let done = 0; load === 'warm' && done < WARM_UP_CALLS; done++) {
+      await place();
+    }
+    if (!isPaced) {
+      await runCalls(calls[load], windows.at(-1)!, seconds, 0);
+    }
     for (const window of windows) {
-      for (const [name, value] of Object.entries(await run(calls[load], window, seconds, pauseMs))) {
+      for (const [name, value] of Object.entries(await runCalls(calls[load], window, seconds, pauseMs))) {
         measure[`${load}-${window}-${name}`] = value;
       }
     }
@@ -61,7 +70,8 @@ export async function measureShop(shop: Shop, loads: readonly Load[], seconds: n
   return measure;
 }
 
-async function run(call: () => Promise<unknown>, window: number, seconds: number, pauseMs: number) {
+/** Keeps `window` calls in flight. Returns their rate per second, and their times in nanoseconds. */
+export async function runCalls(call: () => Promise<unknown>, window: number, seconds: number, pauseMs: number) {
   const timesMs: number[] = [];
   const startMs = performance.now();
   const lane = async () => {

@@ -60,8 +60,16 @@ export const postgres: Peer<CounterCluster> = {
   },
 };
 
-/** Resolves when both standbys follow. */
-export async function startPostgres(stage: Stage, program: string, connections: number) {
+/**
+ * Resolves when both standbys follow.
+ * @param tuning further settings of all three servers, as `name=value`
+ */
+export async function startPostgres(
+  stage: Stage,
+  program: string,
+  connections: number,
+  tuning: readonly string[] = [],
+) {
   const commandOf = (name: string, ...args: string[]): [string, string[]] => {
     const [first, ...rest] = [...AS_USER, join(dirname(realpathSync(program)), name), ...args];
     return [first!, rest];
@@ -74,7 +82,10 @@ export async function startPostgres(stage: Stage, program: string, connections: 
     }
     execFileSync(...commandOf(tool, '-D', data, '-U', 'bench', '--no-sync', ...args), { cwd: '/' });
     const settings = ['-p', `${id === 0 ? port : freePort()}`, '-k', '', '-c', 'synchronous_standby_names=ANY 1 (*)'];
-    return stage.program(`postgres ${id}`, ...commandOf('postgres', '-D', data, ...settings));
+    return stage.program(
+      `postgres ${id}`,
+      ...commandOf('postgres', '-D', data, ...settings, ...tuning.flatMap((each) => ['-c', each])),
+    );
   };
   const primary = startMember(0, 'initdb', '-A', 'trust');
   const options = { host: '127.0.0.1', port, user: 'bench', database: 'postgres' };
