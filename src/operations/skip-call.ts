@@ -57,7 +57,7 @@ export async function skipCall({
   const repeat = async (kind: SkipMessage['kind'], isDone: (peer: Peer) => boolean, limitMs = Infinity) => {
     for (const endMs = performance.now() + limitMs; performance.now() < endMs; ) {
       for (const peer of peers) {
-        peer.send({ kind, place: call, memberId: 0, memberCount: 0 });
+        peer.send({ kind, place: call, memberId: 0, memberCount: force ? 0 : peers.length });
       }
       await setTimeout(INTERVAL_MS, undefined, { signal });
       checkAnswers(peers, call, force === true);

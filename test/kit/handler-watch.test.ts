@@ -104,7 +104,7 @@ describe('A handler that does not return', () => {
 });
 
 describe('A blocked member with credentials', () => {
-  function blocked(context: TestContext) {
+  function blocked(context: TestContext, memberCount: number = 1) {
     const address = SocketAddress.of('127.0.0.1', freePort());
     const socket = native.network.openUdp({ bind: address });
     const notes = new StandInNotes();
@@ -114,7 +114,8 @@ describe('A blocked member with credentials', () => {
       notesOfMembers.delete('blocked');
       socket.close();
     });
-    const find = listenWhileBlocked('blocked', address.port, JSON.stringify(MEMBER), native);
+    const member = { credentials: JSON.stringify(MEMBER), memberId: 0, memberCount };
+    const find = listenWhileBlocked('blocked', address.port, member, native);
     return { address, socket, notes, find };
   }
 
@@ -143,6 +144,23 @@ describe('A blocked member with credentials', () => {
       find('96.0');
       isHeard = false;
     }
+  });
+
+  it('is not interrupted by a tool that lists too few members, unless that is forced', async (context) => {
+    const { address, find } = blocked(context, 3);
+    const members = [`127.0.0.1:${address.port - 1}`];
+    const request = { members, credentials: JSON.stringify(issue('operator:ops')), call: '96.0', timeoutMs: 30_000 };
+    let isHeard = false;
+    const timer = setInterval(() => {
+      isHeard ||= find('96.0') !== undefined;
+    }, 10);
+    context.after(() => clearInterval(timer));
+    await assert.rejects(skipCall(request), { code: 'SKIP_REFUSED', message: /has 3 members, and the list has 1/ });
+    assert(!isHeard);
+    const stop = new AbortController();
+    const forced = assert.rejects(skipCall({ ...request, force: true, signal: stop.signal }), { name: 'AbortError' });
+    await until('the request is heard', () => isHeard).finally(() => stop.abort());
+    await forced;
   });
 
   it('answers no handshake of a peer of its driver, and leaves a closed socket alone', async (context) => {

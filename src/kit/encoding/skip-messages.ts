@@ -3,7 +3,7 @@ import { encode } from './encode.ts';
 
 /**
  * The datagrams between `aeron skip` and the consensus port of a member that has crashed in a call, before it launches again.
- * Any request also interrupts that call on a member that it blocks.
+ * A request also interrupts that call on a member that it blocks, unless the tool lists too few members: that is answered with `blocked`.
  * The decision cannot go through the log, because no member gets past that call.
  *
  *     request   answer    the member
@@ -12,11 +12,12 @@ import { encode } from './encode.ts';
  *     skip      skipped   has added the call to skipped-calls
  */
 export interface SkipMessage {
-  readonly kind: 'ask' | 'crashed' | 'hold' | 'held' | 'skip' | 'skipped';
+  readonly kind: 'ask' | 'crashed' | 'hold' | 'held' | 'skip' | 'skipped' | 'blocked';
   /** The call, such as '8352.0'. A member answers with the one in which it has crashed. */
   readonly place: string;
-  /** The id of the member that answers, and the size of its cluster; 0 in requests. */
+  /** The id of the member that answers; 0 in requests. */
   readonly memberId: number;
+  /** The size of its cluster. In a request, the number of listed members; 0 with `--force`, and from earlier versions. */
   readonly memberCount: number;
 }
 

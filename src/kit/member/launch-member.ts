@@ -84,7 +84,10 @@ export async function launchMember(given: Service | string | URL, options: Serve
         endWatch ??= watchHandlers(service as AnyService, running, platform, {
           directory: files,
           members: options.members,
-          listen: () => listenWhileBlocked(node.aeronDirectoryName, site.address.port + 1, credentials, platform),
+          listen: () => {
+            const member = { credentials, memberId: options.member, memberCount: memberCountOf(site, options.members) };
+            return listenWhileBlocked(node.aeronDirectoryName, site.address.port + 1, member, platform);
+          },
         });
         return { node, hold };
       },
@@ -114,14 +117,15 @@ export async function launchMember(given: Service | string | URL, options: Serve
 async function interruptedStartOf(
   service: AnyService,
   { member: memberId, members }: ServeOptions,
-  { files, address, credentials, platform }: MemberSite,
+  site: MemberSite,
 ): Promise<InterruptedStart | undefined> {
+  const { files, address, credentials, platform } = site;
   const call = readInterruptedCall(service, files, platform);
   if (call === undefined) {
     return undefined;
   }
   const consensusAddress = (await addressOf(address.host, platform)).withPort(address.port + 1);
-  const memberCount = changedMemberCount(files.root, platform, files.clusterDir) ?? members.length;
+  const memberCount = memberCountOf(site, members);
   const member = {
     directory: files,
     consensusAddress,
@@ -131,6 +135,10 @@ async function interruptedStartOf(
     credentials,
   };
   return new InterruptedStart(call, member, `${outlineOf(service).textHash} ${heap.limit}`, platform);
+}
+
+function memberCountOf({ files, platform }: MemberSite, members: readonly string[]): number {
+  return changedMemberCount(files.root, platform, files.clusterDir) ?? members.length;
 }
 
 /** @throws AeronError CONFIGURATION, MISSING_RELEASE, INVALID_RELEASE, RELEASE_LOAD_FAILED */

@@ -67,7 +67,6 @@ export async function listenForSkip(
       environment.warn(describeInterruption(call, member.members));
     }
     const batch = network.createReceiveBatch(SLOTS, MAX_LENGTH);
-    const bytes = new Uint8Array(batch.memory.arrayBuffer, batch.memory.byteOffset, batch.memory.length);
     const startNs = clock.nanoTime();
     for (
       let endNs = startNs + (call.attempts > 1 || !hasExited ? LONG_NS : SHORT_NS);
@@ -75,7 +74,6 @@ export async function listenForSkip(
     ) {
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, { keepAlive: true }));
       for (let slot = 0, count = socket.receive(batch); slot < count; slot++) {
-        const start = slot * batch.slotLength;
         const request = requestIn(batch, slot);
         if (request === undefined) {
           continue;
@@ -93,14 +91,12 @@ export async function listenForSkip(
         } else if (request.place === place && !isSkipped) {
           endNs = Math.max(endNs, startNs + LONG_NS);
         }
-        const answer = encodeSkipMessage({
+        sendAnswer(socket, batch, slot, {
           kind: isSkipped ? 'skipped' : isObeyed ? 'held' : 'crashed',
           place,
           memberId,
           memberCount,
         });
-        bytes.set(answer, start);
-        socket.send(batch.memory, start, answer.length, batch.source(slot));
       }
     }
     return wasAsked;
@@ -111,19 +107,20 @@ export async function listenForSkip(
 
 /**
  * Listens on the consensus port in place of the driver, whose thread a call blocks. It only finds requests: `listenForSkip` answers
- * them after the interruption. With credentials, only members and operators are heard.
+ * them after the interruption. A tool that lists too few members is told so at once, because it will refuse to skip.
+ * With credentials, only members and operators are heard.
  * @returns a function that reads what has arrived, and returns who has asked to skip a call
  * @throws AeronError INVALID_CREDENTIALS
  */
 export function listenWhileBlocked(
   aeronDirectoryName: string,
   port: number,
-  credentials: string | undefined,
+  { credentials, memberId, memberCount }: Pick<StoppedMember, 'credentials' | 'memberId' | 'memberCount'>,
   platform: Platform,
 ): (place: string) => SocketAddress | undefined {
   const keyring = credentials === undefined ? undefined : loadKeyring(credentials, platform);
   const batch = platform.network.createReceiveBatch(SLOTS, MAX_LENGTH);
-  let socket: Pick<UdpSocket, 'receive'> | undefined;
+  let socket: Pick<UdpSocket, 'receive' | 'send'> | undefined;
   return (place) => {
     let requester: SocketAddress | undefined;
     borrowSocket(aeronDirectoryName, port, (plain) => {
@@ -131,12 +128,28 @@ export function listenWhileBlocked(
       for (let total = 0, count = 1; count > 0 && total < MAX_RECEIVED; total += count) {
         count = socket.receive(batch);
         for (let slot = 0; slot < count; slot++) {
-          requester = requestIn(batch, slot)?.place === place ? batch.source(slot) : requester;
+          const request = requestIn(batch, slot);
+          if (request?.place !== place) {
+            continue;
+          }
+          if (request.memberCount === 0 || request.memberCount >= memberCount) {
+            requester = batch.source(slot);
+          } else {
+            sendAnswer(socket, batch, slot, { kind: 'blocked', place, memberId, memberCount });
+          }
         }
       }
     });
     return requester;
   };
+}
+
+/** Overwrites the request in a slot with its answer, and sends that. */
+function sendAnswer(socket: Pick<UdpSocket, 'send'>, batch: ReceiveBatch, slot: number, answer: SkipMessage): void {
+  const { memory, slotLength } = batch;
+  const encoded = encodeSkipMessage(answer);
+  new Uint8Array(memory.arrayBuffer, memory.byteOffset).set(encoded, slot * slotLength);
+  socket.send(memory, slot * slotLength, encoded.length, batch.source(slot));
 }
 
 function requestIn({ memory, slotLength, lengths }: ReceiveBatch, slot: number): SkipMessage | undefined {
