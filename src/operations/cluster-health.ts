@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { NULL_POSITION, type Procedure, SECOND_NS } from '../agrona/internal.ts';
+import { NULL_POSITION, type Procedure, printable, SECOND_NS } from '../agrona/internal.ts';
 import { type BackupOffer, findSource, keyAdvice, MemberArchive } from '../cluster/admin/mod.ts';
 import { MAX_READY_BACKLOG_MS } from '../cluster/protocol/mod.ts';
 import { callerOf } from '../kit/client/mod.ts';
@@ -72,15 +72,26 @@ export class ClusterHealth implements AsyncDisposable {
     return callerOf(client).latestFacts?.divergence;
   }
 
-  /** Checks whether all members follow one leader, and have what its log had a moment ago. */
+  /** Checks whether all members follow one leader, have what its log had a moment ago, and run their service. */
   async check(): Promise<Health> {
-    const { problem, leaderMemberId } = await this.survey();
+    const answers = await this.#askAll();
+    const held = answers.find(({ heldCall }) => heldCall !== undefined);
+    if (held !== undefined) {
+      return { problem: describeHold(held) };
+    }
+    const { problem, leaderMemberId } = await this.#surveyOf(answers);
     return problem === undefined ? { leaderMemberId: leaderMemberId! } : { problem };
   }
 
-  /** @param required the ids of the members that must answer; by default all */
+  /**
+   * A service on hold is no problem here, because a restart with a fix is one of its remedies.
+   * @param required the ids of the members that must answer; by default all
+   */
   async survey(required?: readonly number[]): Promise<Survey> {
-    const answers = await this.#askAll();
+    return this.#surveyOf(await this.#askAll(), required);
+  }
+
+  async #surveyOf(answers: readonly Answer[], required?: readonly number[]): Promise<Survey> {
     const [first] = answers;
     if (first === undefined) {
       return { members: [], problem: `${silenceAt(this.#endpoints[0]!)}. ${keyAdvice(this.#connection.lacksKey)}` };
@@ -208,6 +219,12 @@ export class ClusterHealth implements AsyncDisposable {
 export function hasCaughtUp(member: Answer, leader: Answer): boolean {
   const lagMs = (member.backlogMs ?? 0) - (leader.backlogMs ?? 0);
   return member.position >= leader.position && lagMs <= MAX_READY_BACKLOG_MS;
+}
+
+function describeHold({ heldCall, memberId, members }: Answer): string {
+  const call = printable(heldCall!);
+  const addresses = printable(members.all.map(({ endpoints }) => endpoints.ingress).join());
+  return `the service of member ${memberId} is on hold, because call ${call} hangs or crashes. Fix its handler, or run: aeron skip ${addresses} ${call}`;
 }
 
 function silenceAt(endpoint: string): string {

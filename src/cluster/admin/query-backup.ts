@@ -52,6 +52,8 @@ export interface BackupOffer {
   readonly timeMs?: number | undefined;
   /** The time that its services need for the committed log; undefined from Java or an earlier release. */
   readonly backlogMs?: number | undefined;
+  /** The call for which its service is on hold, such as '8352.0'; undefined if it is not, and from an earlier version. */
+  readonly heldCall?: string | undefined;
   /** The moments before migrations that the member still keeps. */
   readonly undoPoints?: readonly UndoPoint[];
   /** The name of the kit service; undefined for another service, and from an earlier version. */
@@ -132,9 +134,10 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
   const trailer = readTrailer(message, 0, message.u8.length) ?? '';
   const record = parseIdentity(trailer);
   const fields: Record<string, unknown> = record ? JSON.parse(trailer) : {};
-  const { backlogMs, isPlain, marks, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
+  const { backlogMs, heldCall, isPlain, marks, service, skippedCalls: skipped, timeMs, undoPoints } = fields;
   return {
     backlogMs: typeof backlogMs === 'number' ? backlogMs : undefined,
+    heldCall: typeof heldCall === 'string' ? heldCall : undefined,
     service: typeof service === 'string' ? service : undefined,
     isPlain: isPlain === true && service === undefined,
     marks: areTermMarks(marks, MAX_KEPT_MARKS) ? marks : undefined,

@@ -146,7 +146,13 @@ export class Member {
           links: () => peers.links,
         })
       : undefined;
-    const peers = new PeerSide({ ...base, stops }, resources, connections, clients.requests, compatibility);
+    const peers = new PeerSide(
+      { ...base, stops, services: logSide.services },
+      resources,
+      connections,
+      clients.requests,
+      compatibility,
+    );
 
     const { failures, log, planner, recording, replicated, services, snapshotRecording, snapshots } = logSide;
     const { admission, catchups, clocks, links } = peers;

@@ -20,3 +20,13 @@ export const HEALTH_REASONS = {
   'damaged data':
     'its log or its latest snapshot is damaged; it restarts and copies the data of the leader when the others can serve without it',
 } as const;
+
+/** The reason of a member whose service is on hold, because it cannot get past a call. */
+export function holdReason(title: string, members: readonly string[], call: string): string {
+  return `${title} hangs or crashes. A restart only retries it. To skip it, run: aeron skip ${members.join()} ${call}`;
+}
+
+/** Returns the call of a `holdReason`, such as '8352.0'; undefined for any other reason. */
+export function heldCallIn(reason: string): string | undefined {
+  return / run: aeron skip \S+ (\d+\.\d+)$/.exec(reason)?.[1];
+}

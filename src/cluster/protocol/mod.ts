@@ -50,7 +50,7 @@ export {
   SERVICE_READS_TYPE_ID,
 } from './load.ts';
 export { changedMemberCount, memberCountFile, readMemberCount, writeMemberCount } from './member-count.ts';
-export { HEALTH_REASONS, REASON_LABEL, UNHEALTHY_TYPE_ID } from './member-health.ts';
+export { HEALTH_REASONS, heldCallIn, holdReason, REASON_LABEL, UNHEALTHY_TYPE_ID } from './member-health.ts';
 export { invalidMembers, type MemberEndpoints, Members, parseMemberEndpoints } from './members.ts';
 export {
   ClusterActionFlags,

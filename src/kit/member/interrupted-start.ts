@@ -1,4 +1,5 @@
 import { messageOf, SECOND_NS } from '../../agrona/internal.ts';
+import { holdReason } from '../../cluster/protocol/mod.ts';
 import type { ClusteredService } from '../../cluster/service/mod.ts';
 import type { Platform } from '../../platform/mod.ts';
 import type { InterruptedCall } from '../host/mod.ts';
@@ -80,7 +81,7 @@ export class InterruptedStart {
         ? `the service is on hold while aeron skip waits for all members. If that command ends without a skip, ${title} runs again`
         : `the service is on hold until a skip or the next restart; backups still work. Cause: ${describeInterruption(this.#call, members)}`,
     );
-    const reason = `${title} hangs or crashes. A restart only retries it. To skip it, run: aeron skip ${members.join()} ${place}`;
+    const reason = holdReason(title, members, place);
     const earliestNs = clock.nanoTime() + minimumNs;
     let end: () => void;
     const ended = new Promise<void>((resolve) => {

@@ -82,6 +82,9 @@ it('backs up, skips and fixes three members whose timer fills the heap at every 
   const isHeld = ({ output }: { output: string }) => /on hold.*started with/s.test(output);
   await until('all members are held', () => processes.every(isHeld), PATIENCE_MS);
   await aeron('backup', members.join(), '--to', join(dir, 'backups'));
+  const check = tool('rollout', members.join(), '--check');
+  assert.notEqual(await check.exit(PATIENCE_MS), 0, check.output);
+  assert.match(check.output, new RegExp(`member \\d is on hold.* aeron skip ${members.join()} \\d+\\.\\d+`));
   const refused = [tool('rollback', members.join()), tool('deploy', members.join(), good)];
   const advice = /aeron (?:rollback|deploy): .*aeron (skip \S+ \d+\.\d+)/;
   for (const command of refused) {
@@ -90,6 +93,8 @@ it('backs up, skips and fixes three members whose timer fills the heap at every 
   }
   await aeron(...advice.exec(refused[0]!.output)![1]!.split(' '));
   assert.deepEqual([await paid, await client.pay()], [{ number: 1 }, { number: 2 }]);
+  const admin = new ClusterAdmin({ members, credentials });
+  while ((await admin.health()).problem !== undefined) {}
   assert.match(await aeron('releases', members.join()), /suspended: timer 'sweep'/);
   await aeron('deploy', members.join(), fileOf('fixed', '/* fixed */'));
   await untilSwept(client, 2);

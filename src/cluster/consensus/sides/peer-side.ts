@@ -1,6 +1,6 @@
 import { MILLISECOND_NS } from '../../../agrona/internal.ts';
 import { formatUndoPoints, keptUndoPoints, timestampMs } from '../../files/mod.ts';
-import { NodeControlToggle } from '../../protocol/mod.ts';
+import { heldCallIn, NodeControlToggle } from '../../protocol/mod.ts';
 import { encodeClusterMembers } from '../core/cluster-members.ts';
 import { ConsensusHandler } from '../handlers/consensus-handler.ts';
 import type { TermMarks } from '../log/term-marks.ts';
@@ -20,6 +20,7 @@ import { MemberClocks } from '../peers/member-clocks.ts';
 import { MemberLinks } from '../peers/member-links.ts';
 import { StampingPublisher } from '../peers/stamping-publisher.ts';
 import type { Resources } from '../resources.ts';
+import type { Services } from '../services/services.ts';
 import type { MemberConnections } from '../start/member-connections.ts';
 import type { ClientSide } from './client-side.ts';
 
@@ -40,7 +41,11 @@ export class PeerSide {
   readonly #backups: BackupRequests;
 
   constructor(
-    base: MemberBase & { readonly stops: StopSnapshot | undefined; readonly marks: TermMarks },
+    base: MemberBase & {
+      readonly stops: StopSnapshot | undefined;
+      readonly marks: TermMarks;
+      readonly services: Pick<Services, 'unavailableReason'>;
+    },
     resources: Resources,
     connections: MemberConnections,
     requests: ClientSide['requests'],
@@ -64,6 +69,7 @@ export class PeerSide {
           timeMs: Math.floor(Number(clock.time()) / (MILLISECOND_NS / unitNs(clock.timeUnit))),
           undoPoints: formatUndoPoints(keptUndoPoints(context, timestampMs(clock.time()))),
           backlogMs: counters.backlog.getPlain(),
+          heldCall: heldCallIn(base.services.unavailableReason ?? ''),
           skippedCalls: context.directory.read('skipped-calls'),
           service: /"name": "([^"]+)"/.exec(context.directory.read('service.json') ?? '')?.[1],
           marks: base.marks.list,
