@@ -31,6 +31,12 @@ export const LIMITS = [
 ] as const;
 export type Limit = (typeof LIMITS)[number];
 
+/**
+ * Why a message has to wait: for a limit; for the `turn` of its session, which only serves other sessions first; or because too
+ * much is in the `pipeline` from the log to the service, whichever of its stages is the slowest.
+ */
+export type Hold = Limit | 'turn' | 'pipeline';
+
 /** Type of the counter that is 1 while a leader stays at capacity; see `OverloadMonitor`. */
 export const OVERLOADED_TYPE_ID = 1249;
 

@@ -40,6 +40,7 @@ export {
   BACKLOG_TYPE_ID,
   framedLength,
   HELD_TIME_TYPE_ID,
+  type Hold,
   LIMIT_TYPE_ID,
   LIMITS,
   type Limit,

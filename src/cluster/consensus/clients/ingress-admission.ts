@@ -1,6 +1,6 @@
 import { MILLISECOND_NS } from '../../../agrona/internal.ts';
+import type { Hold } from '../../protocol/mod.ts';
 import { IngressWindow, type Progress } from './ingress-window.ts';
-import type { Hold } from './limit-monitor.ts';
 
 /** The work that a session may add in one round, apart from the message that exceeds it. */
 const QUANTUM_NS = 2 * MILLISECOND_NS;

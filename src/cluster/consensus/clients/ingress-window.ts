@@ -1,5 +1,5 @@
 import { MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
-import type { Hold } from './limit-monitor.ts';
+import type { Hold } from '../../protocol/mod.ts';
 
 /** The work that may wait for the service. It covers ten of its turns, and is half of what a client of the kit queues. */
 const QUEUE_NS = 50 * MILLISECOND_NS;

@@ -1,5 +1,5 @@
 import { type AtomicCounter, SECOND_NS } from '../../../agrona/internal.ts';
-import { ConsensusModuleState, LIMITS, type Limit } from '../../protocol/mod.ts';
+import { ConsensusModuleState, type Hold, LIMITS, type Limit } from '../../protocol/mod.ts';
 import type { MemberView } from '../member/member-view.ts';
 
 /** The time for which a verdict stands, so that a tool which looks once sees more than one moment. */
@@ -8,12 +8,6 @@ const PERIOD_NS = 5 * SECOND_NS;
 const MIN_SHARE = 0.1;
 const NONE = LIMITS.indexOf('none');
 const SERVICE = LIMITS.indexOf('service');
-
-/**
- * Why a message has to wait: for a limit; for the `turn` of its session, which only serves other sessions first; or because too
- * much is in the `pipeline` from the log to the service, whichever of its stages is the slowest.
- */
-export type Hold = Limit | 'turn' | 'pipeline';
 
 export interface LimitMonitorParts {
   readonly core: Pick<MemberView, 'isInElection' | 'isLeader' | 'state'> & { readonly intakeLimit: Limit };

@@ -11,7 +11,14 @@ import {
 } from '../../../agrona/internal.ts';
 import { ControlledFragmentAction, type Header, type Image } from '../../../client/internal.ts';
 import { AdminRequestDecoder, AdminRequestType } from '../../codecs/mod.ts';
-import { ClusterControlToggle, ClusterEvent, ConsensusModuleState, framedLength, NO_ROOM } from '../../protocol/mod.ts';
+import {
+  ClusterControlToggle,
+  ClusterEvent,
+  ConsensusModuleState,
+  framedLength,
+  type Hold,
+  NO_ROOM,
+} from '../../protocol/mod.ts';
 import type { ClientArrivals } from '../clients/client-arrivals.ts';
 import type { ClientPause } from '../clients/client-pause.ts';
 import type { ClientSessions, ConnectRequest } from '../clients/client-sessions.ts';
@@ -20,7 +27,6 @@ import type { EgressPublisher } from '../clients/egress-publisher.ts';
 import type { IngressListener } from '../clients/ingress-adapter.ts';
 import type { IngressAdmission } from '../clients/ingress-admission.ts';
 import type { IngressLimits } from '../clients/ingress-limits.ts';
-import type { Hold } from '../clients/limit-monitor.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import { hostOf } from '../clients/session-ingress.ts';
 import type { ConsensusModuleContext } from '../context.ts';

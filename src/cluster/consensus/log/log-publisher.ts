@@ -14,8 +14,7 @@ import {
   SessionOpenEventEncoder,
   TimerEventEncoder,
 } from '../../codecs/mod.ts';
-import { ClusterError, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
-import type { Hold } from '../clients/limit-monitor.ts';
+import { ClusterError, type Hold, SESSION_HEADER_LENGTH } from '../../protocol/mod.ts';
 import type { MemberList } from '../core/member-list.ts';
 import { encodeMemberList, memberListLength } from './member-list-entry.ts';
 

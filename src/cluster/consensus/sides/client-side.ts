@@ -1,7 +1,7 @@
 import { type AtomicCounter, MILLISECOND_NS } from '../../../agrona/internal.ts';
 import type { Aeron } from '../../../client/internal.ts';
 import { NameLimit } from '../../../protocol/internal.ts';
-import { ConsensusModuleState } from '../../protocol/mod.ts';
+import { ConsensusModuleState, type Hold } from '../../protocol/mod.ts';
 import { guardAuthorisation } from '../clients/authorisation.ts';
 import { ClientArrivals } from '../clients/client-arrivals.ts';
 import { ClientPause } from '../clients/client-pause.ts';
@@ -13,7 +13,6 @@ import { IngressAdmission } from '../clients/ingress-admission.ts';
 import { IngressChannels } from '../clients/ingress-channels.ts';
 import { IngressLimits } from '../clients/ingress-limits.ts';
 import type { LeaderProgress } from '../clients/leader-progress.ts';
-import type { Hold } from '../clients/limit-monitor.ts';
 import type { ReadIndex } from '../clients/read-index.ts';
 import { SessionEvents } from '../clients/session-events.ts';
 import { PublishedSessionResponse, type SessionResponse } from '../clients/session-response.ts';
