@@ -18,6 +18,8 @@ export interface Call extends OrderedCall {
   readonly bytes: Uint8Array;
   /** Whether the call only reads, so that it is safe to repeat. */
   readonly isQuery?: boolean;
+  /** Whether `resolve` may get a `JsonText` in place of the result. */
+  readonly acceptsJson?: boolean;
   /** Whether `resolve` gets every outcome as it is. */
   readonly isRaw?: boolean;
   /** Called before the call is settled, if the leader has sent a remark. */
@@ -148,6 +150,10 @@ export class Calls {
   /** The number of calls that wait for their turn to be sent. */
   get waitingCount(): number {
     return this.#waiting.length;
+  }
+
+  acceptsJson(sequence: number): boolean {
+    return this.#openAt(sequence)?.acceptsJson === true;
   }
 
   /** Stores the new client id assigned by the service. */

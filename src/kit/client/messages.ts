@@ -17,7 +17,15 @@ import {
   UnfollowEncoder,
   UnwatchEncoder,
 } from '../codecs/mod.ts';
-import { type CallBatch, decode, decodeList, encode, putList, type ServiceFacts } from '../encoding/mod.ts';
+import {
+  type CallBatch,
+  decode,
+  decodeList,
+  decodeOutcomesAsJson,
+  encode,
+  putList,
+  type ServiceFacts,
+} from '../encoding/mod.ts';
 import { type Outcome, UNREADABLE_OUTCOME } from './calls.ts';
 import { type FollowRequest, type TopicMessages, UNREADABLE } from './followed-topics.ts';
 
@@ -37,6 +45,8 @@ export const PROBE: CallBatch<Uint8Array> = { clientId: 0, firstSequence: 1, ack
 export interface ServiceMessages {
   onOpened(correlationId: number, clientId: number, facts: ServiceFacts): void;
   onResults(clientId: number, firstSequence: number, outcomes: readonly Outcome[]): void;
+  /** Whether the result of this call may be a `JsonText`. */
+  acceptsJson?(sequence: number): boolean;
   onResumeFrom(clientId: number, sequence: number): void;
   onClientUnknown(clientId: number, refusedFrom: number): void;
   onTopicMessages(messages: TopicMessages): void;
@@ -142,7 +152,8 @@ export function receive(bytes: Uint8Array, to: ServiceMessages): boolean {
   switch (header.templateId()) {
     case ResultsDecoder.TEMPLATE_ID: {
       const results = read(new ResultsDecoder());
-      to.onResults(results.clientId(), results.firstSequence(), outcomesIn(payloadOf(results)));
+      const first = results.firstSequence();
+      to.onResults(results.clientId(), first, outcomesIn(payloadOf(results), first, to));
       return true;
     }
     case TopicMessagesDecoder.TEMPLATE_ID: {
@@ -204,6 +215,9 @@ function pageOf(decoder: TopicMessagesDecoder): TopicMessages {
     : { topic, firstNumber: firstNumber - 1, oldest: trueOldest, newest, messages: [UNREADABLE], ...origin };
 }
 
-function outcomesIn(payload: Uint8Array): Outcome[] {
-  return decodeList(payload, (error) => [UNREADABLE_OUTCOME, error]) as Outcome[];
+function outcomesIn(payload: Uint8Array, firstSequence: number, to: ServiceMessages): Outcome[] {
+  const converted = to.acceptsJson?.(firstSequence)
+    ? decodeOutcomesAsJson(payload, (index) => to.acceptsJson!(firstSequence + index))
+    : undefined;
+  return (converted ?? decodeList(payload, (error) => [UNREADABLE_OUTCOME, error])) as Outcome[];
 }

@@ -242,6 +242,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         next: undefined,
         bytes: orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
         isQuery,
+        acceptsJson: options?.acceptsJson === true,
         orderAs,
         onRemark: span?.onRemark ?? options?.onRemark,
         resolve: span?.resolving(resolve) ?? resolve,
@@ -386,6 +387,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     if (this.#calls.onResults(clientId, firstSequence, outcomes, this.#flow)) {
       this.#answered();
     }
+  }
+
+  acceptsJson(sequence: number): boolean {
+    return this.#calls.acceptsJson(sequence);
   }
 
   onResumeFrom(clientId: number, sequence: number): void {

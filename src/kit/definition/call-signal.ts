@@ -20,6 +20,8 @@ export type LightCallOptions = Omit<CallOptions, 'signal'> & {
   readonly timeLeftMs?: number | undefined;
   /** Whether the signal hides no deadline, so that the call is not shed when others time out. */
   readonly isPatient?: boolean;
+  /** Whether the caller only writes the result as JSON, so that it may get a `JsonText` instead. */
+  readonly acceptsJson?: boolean;
 };
 type LightMethod = (input: unknown, options?: LightCallOptions) => Promise<unknown>;
 

@@ -1,5 +1,9 @@
+import { OutcomeCode } from './call-batch.ts';
 import { decode } from './decode.ts';
 import { ARRAY, BYTES, MAP, TAG, TEXT } from './format.ts';
+import { JsonWriter } from './json-writer.ts';
+
+let jsonWriter: JsonWriter | undefined;
 
 /**
  * Decodes an array whose elements are independent of each other, such as the results of several calls. A malformed
@@ -20,6 +24,36 @@ export function decodeList(data: Uint8Array, unreadable: (error: unknown, elemen
       }
     });
   }
+}
+
+/**
+ * Decodes the outcomes of calls. A result that is an array or an object becomes a `JsonText` if its caller accepts that, and
+ * `JsonWriter` can convert it. Returns undefined if any of the data is malformed: use `decodeList` then.
+ */
+export function decodeOutcomesAsJson(data: Uint8Array, acceptsJson: (index: number) => boolean): unknown[] | undefined {
+  jsonWriter ??= new JsonWriter();
+  const view = new DataView(data.buffer, data.byteOffset, data.length);
+  const head = headAt(data, 0);
+  const outcomes: unknown[] = [];
+  let position = head.end;
+  while (outcomes.length < head.value && position < data.length) {
+    const isConvertible = isCompoundResult(data, position) && acceptsJson(outcomes.length);
+    const json = isConvertible ? jsonWriter.convert(view, position + 2) : undefined;
+    const end = json === undefined ? endOfItem(data, position) : jsonWriter.end;
+    try {
+      outcomes.push(json === undefined ? decode(data.subarray(position, end)) : [OutcomeCode.RESULT, json]);
+    } catch {
+      return undefined;
+    }
+    position = end;
+  }
+  return head.major === ARRAY && outcomes.length === head.value && position === data.length ? outcomes : undefined;
+}
+
+/** Whether an outcome is `[RESULT, array or object]`. Other results are cheaper to decode than to convert. */
+function isCompoundResult(data: Uint8Array, start: number): boolean {
+  const major = data[start + 2]! & 0xe0;
+  return data[start] === (ARRAY | 2) && data[start + 1] === OutcomeCode.RESULT && (major === ARRAY || major === MAP);
 }
 
 /**

@@ -36,7 +36,7 @@ export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-n
 export { Collisions } from './collisions.ts';
 export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode, decodeFields } from './decode.ts';
-export { decodeList } from './decode-list.ts';
+export { decodeList, decodeOutcomesAsJson } from './decode-list.ts';
 export {
   type AttemptEnd,
   type ClaimedEffect,
@@ -62,6 +62,7 @@ export {
   encodeState,
 } from './encode.ts';
 export { hashOf, hashOfBytes, hashOfFields } from './hash.ts';
+export { JsonText } from './json-writer.ts';
 export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { isDate, KIND, kindOf, PROPERTIES, summaryOf, TABLE, type TableSummary } from './kinds.ts';

@@ -214,8 +214,17 @@ export function callFor(
 ): Promise<unknown> {
   const { signal } = pending;
   pending.isCalled = true;
-  const options = { signal, idempotencyKey, user, isUnordered: true, timeLeftMs, isPatient };
-  return isLightMethod(method) ? method(input, options) : method(input, { ...options, signal: signal.toAbortSignal() });
+  // A program's wrapper around the method may read the result.
+  return isLightMethod(method)
+    ? method(input, { signal, idempotencyKey, user, isUnordered: true, timeLeftMs, isPatient, acceptsJson: true })
+    : method(input, {
+        signal: signal.toAbortSignal(),
+        idempotencyKey,
+        user,
+        isUnordered: true,
+        timeLeftMs,
+        isPatient,
+      } as CallOptions);
 }
 
 /** Rejects with the reason of the signal if that is aborted first. */

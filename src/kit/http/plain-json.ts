@@ -1,11 +1,12 @@
+import { JsonText } from '../encoding/mod.ts';
 import { base64Of, toJson } from '../wire/mod.ts';
 
 /** The form of JSON in responses: 'tagged' keeps the type of every value, and 'plain' uses only the types of JSON. */
 export type JsonForm = 'tagged' | 'plain';
 
 export const JSON_WRITERS: Readonly<Record<JsonForm, (value: unknown) => string>> = {
-  tagged: toJson,
-  plain: (value) => JSON.stringify(value ?? null, plain),
+  tagged: (value) => (value instanceof JsonText ? value.text : toJson(value)),
+  plain: (value) => (value instanceof JsonText ? value.text : JSON.stringify(value ?? null, plain)),
 };
 
 /** The replacer for the values that `JSON.stringify` would refuse or lose. */

@@ -8,9 +8,9 @@ import {
   WATCH,
 } from '../definition/mod.ts';
 import type { EventType, GatewayFrame, Subscribe } from '../wire/mod.ts';
-import { toJson } from '../wire/mod.ts';
 import type { Login } from './authentication.ts';
 import type { Client } from './guarded-service.ts';
+import { JSON_WRITERS } from './plain-json.ts';
 
 /** What waits in the gateway for a slow reader of a topic. The rest waits in the topic's history. */
 const MAX_QUEUED = 64;
@@ -71,7 +71,9 @@ export async function relay(
 
 /** The value is written separately, so that it can be nested as deeply as in an HTTP response. */
 export function frameText({ value, ...head }: GatewayFrame): string {
-  return value === undefined ? JSON.stringify(head) : `${JSON.stringify(head).slice(0, -1)},"value":${toJson(value)}}`;
+  return value === undefined
+    ? JSON.stringify(head)
+    : `${JSON.stringify(head).slice(0, -1)},"value":${JSON_WRITERS.tagged(value)}}`;
 }
 
 /** Whether an error is meant for the client. Others come from the hooks of the gateway, and may contain secrets. */
