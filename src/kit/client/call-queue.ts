@@ -22,6 +22,14 @@ export class CallQueue<Call extends QueuedCall> {
     this.length++;
   }
 
+  /** @param successor a call in this queue */
+  insertBefore(call: Call, successor: Call): void {
+    call.queue = this;
+    this.#link(successor.previous, call);
+    this.#link(call, successor);
+    this.length++;
+  }
+
   pushAll(calls: readonly Call[]): void {
     for (const call of calls) {
       this.push(call);

@@ -18,6 +18,10 @@ export interface Call extends OrderedCall {
   readonly bytes: Uint8Array;
   /** Whether the call only reads, so that it is safe to repeat. */
   readonly isQuery?: boolean;
+  /** Whether the client is shared by many callers, whose queries must not be logged because of another one's command. */
+  readonly isShared?: boolean;
+  /** Whether the call needs no order with the queries that are waiting. */
+  readonly isIndependent?: boolean;
   /** Whether `resolve` may get a `JsonText` in place of the result. */
   readonly acceptsJson?: boolean;
   /** Whether `resolve` gets every outcome as it is. */
@@ -89,10 +93,12 @@ const TOO_LATE: Outcome = [
 export class Calls {
   /** Whether the service accepts reads. */
   usesReads = false;
-  readonly order: QueryOrder<Call> = new QueryOrder((call) => this.#waiting.push(call));
+  readonly order: QueryOrder<Call> = new QueryOrder((call) => this.#enqueue(call));
   readonly #maxInFlight: number;
   /** Calls that have no sequence number yet, in the order in which they were made. */
   readonly #waiting = new CallQueue<Call>();
+  /** The first of the shared queries at the end of `#waiting` that were added since the last `take`. */
+  #newQueriesFrom: Call | undefined;
   /**
    * A ring buffer of the calls in flight, indexed by sequence number. A Map would reallocate its table again and again,
    * and the old tables would keep completed calls alive until the next major garbage collection.
@@ -180,6 +186,7 @@ export class Calls {
       return undefined;
     }
     this.order.release();
+    this.#newQueriesFrom = undefined;
     for (const sequence of this.#repeated) {
       this.#repeated.delete(sequence);
       const query = this.#overtaken.get(sequence);
@@ -195,6 +202,7 @@ export class Calls {
     const calls: Uint8Array[] = [];
     let length = 0;
     let numbered = 0;
+    let takesOnlyQueries = this.#hasRefusedQueries;
     const isResent = firstSequence < this.#next;
     const after = this.#loggedBefore(firstSequence);
     let isRead = isResent ? this.#isRead(firstSequence) : this.usesReads;
@@ -205,7 +213,8 @@ export class Calls {
         break;
       }
       if (this.#cursor >= this.#next) {
-        if (isRead && (isResent || (this.#hasRefusedQueries && numbered > 0 && !call.isQuery))) {
+        const needsRead = this.usesReads && call.isQuery === true && call.isShared === true;
+        if (isRead ? isResent || (takesOnlyQueries && numbered > 0 && !call.isQuery) : needsRead) {
           break;
         }
         if (gate?.admit(call, this.#next) === false) {
@@ -213,6 +222,7 @@ export class Calls {
         }
         this.#waiting.remove(call);
         isRead &&= call.isQuery === true;
+        takesOnlyQueries ||= needsRead;
         this.#noteOrder(call);
         this.#open[this.#next++ % this.#maxInFlight] = call;
         numbered++;
@@ -381,6 +391,19 @@ export class Calls {
   /** @param sequence a call in flight, or the next one */
   #loggedBefore(sequence: number): number {
     return sequence < this.#next ? this.#after[sequence % this.#maxInFlight]! : this.#lastLogged;
+  }
+
+  /** Gathers the commands of a shared client before its queries, so that each kind shares a message. */
+  #enqueue(call: Call): void {
+    const first = this.#newQueriesFrom;
+    const hasQueries = first !== undefined && this.#waiting.has(first);
+    if (hasQueries && call.isIndependent === true && call.isQuery !== true) {
+      this.#waiting.insertBefore(call, first);
+      return;
+    }
+    this.#waiting.push(call);
+    const isSharedQuery = call.isQuery === true && call.isShared === true;
+    this.#newQueriesFrom = !isSharedQuery ? undefined : hasQueries ? first : call;
   }
 
   /** Called before a call gets the next sequence number. */

@@ -118,6 +118,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   #isHeartbeatDue = false;
   #checkedNs = 0;
   #tick: ScheduledCall | undefined;
+  #afterTurn: ScheduledCall | undefined;
   #settleFacts!: (facts: ServiceFacts) => void;
   /** Resolves with the description of the service when the first one arrives. */
   readonly facts = new Promise<ServiceFacts>((resolve) => {
@@ -233,7 +234,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const bytes = hasTrace ? withTrace(plain, span.context) : plain;
       const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
-      const orderAs = options?.isUnordered ? undefined : this.#kindOf(name, isQuery);
+      const isShared = options?.isUnordered === true;
+      const orderAs = isShared ? undefined : this.#kindOf(name, isQuery);
       const call: Call = {
         name,
         patience,
@@ -242,6 +244,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         next: undefined,
         bytes: orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
         isQuery,
+        isShared,
+        isIndependent: options?.isIndependent === true,
         acceptsJson: options?.acceptsJson === true,
         orderAs,
         onRemark: span?.onRemark ?? options?.onRemark,
@@ -252,10 +256,23 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         this.#limitWait(call, patience, signal, deadlineMs);
       }
       this.#flow.add(call);
-      this.#connection.sendSoon();
+      if (isShared && !this.#flow.inFlight.isEmpty) {
+        this.#afterTurn ??= this.#platform.scheduler.soon(this.#sendAfterTurn);
+      } else {
+        this.#connection.sendSoon();
+      }
     };
     return new Promise(span?.failing(start) ?? start);
   }
+
+  /**
+   * A server reads each request in a callback of its own, so `sendSoon` would send a message for each. While the cluster has
+   * work of this client, later requests therefore wait until all sockets have been read.
+   */
+  readonly #sendAfterTurn = (): void => {
+    this.#afterTurn = undefined;
+    this.#connection.sendSoon();
+  };
 
   /** @throws AeronError CONFIGURATION */
   follow(topic: string, options: FollowOptions = {}): TopicReader {

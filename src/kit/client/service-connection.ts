@@ -66,7 +66,7 @@ export class ServiceConnection {
     this.#isOpening = false;
   }
 
-  /** Sends pending messages at the end of this turn of the event loop, so that all calls of the turn share messages. */
+  /** Sends pending messages in a microtask, so that all calls of the current callback share messages. */
   sendSoon(): void {
     if (this.#pumpState === 'idle' || this.#pumpState === 'paused') {
       this.#pumpState = 'due';

@@ -14,8 +14,11 @@ export type LightCallOptions = Omit<CallOptions, 'signal'> & {
   /**
    * For a client that is shared by independent callers: this command waits for no earlier query, and this query may see later
    * commands instead of delaying them or failing. Among themselves, such calls are sent in the order in which they were made.
+   * Those of one turn of the event loop share messages, but a query never shares one with a command.
    */
   readonly isUnordered?: boolean;
+  /** Whether this unordered command may also be sent before earlier unordered queries, because none is from its caller. */
+  readonly isIndependent?: boolean;
   /** Like `deadline`, for a caller that has a signal and its own timer. */
   readonly timeLeftMs?: number | undefined;
   /** Whether the signal hides no deadline, so that the call is not shed when others time out. */

@@ -146,6 +146,7 @@ export class Gateway {
     return callFor(pending, method, input, idempotencyKey, user, {
       timeLeftMs: pending.endMs - performance.now(),
       isPatient,
+      isIndependent: true,
     });
   }
 }

@@ -210,21 +210,14 @@ export function callFor(
   input: unknown,
   idempotencyKey: string | undefined,
   user: CallOptions['user'],
-  { timeLeftMs, isPatient }: Pick<LightCallOptions, 'timeLeftMs' | 'isPatient'>,
+  { timeLeftMs, isPatient, isIndependent }: Pick<LightCallOptions, 'timeLeftMs' | 'isPatient' | 'isIndependent'>,
 ): Promise<unknown> {
   const { signal } = pending;
   pending.isCalled = true;
   // A program's wrapper around the method may read the result.
-  return isLightMethod(method)
-    ? method(input, { signal, idempotencyKey, user, isUnordered: true, timeLeftMs, isPatient, acceptsJson: true })
-    : method(input, {
-        signal: signal.toAbortSignal(),
-        idempotencyKey,
-        user,
-        isUnordered: true,
-        timeLeftMs,
-        isPatient,
-      } as CallOptions);
+  const acceptsJson = isLightMethod(method);
+  const options = { signal, idempotencyKey, user, isUnordered: true, isIndependent, timeLeftMs, isPatient, acceptsJson };
+  return acceptsJson ? method(input, options) : method(input, { ...options, signal: signal.toAbortSignal() });
 }
 
 /** Rejects with the reason of the signal if that is aborted first. */

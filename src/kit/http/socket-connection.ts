@@ -306,6 +306,7 @@ export class SocketConnection implements Requester {
     const result = callFor(pending, method, input, key, this.#login!.user, {
       timeLeftMs: endMs - performance.now(),
       isPatient: true,
+      isIndependent: this.#unanswered === 1,
     });
     pass();
     return result;
