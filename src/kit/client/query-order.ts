@@ -104,16 +104,20 @@ export class QueryOrder<Call extends OrderedCall> {
   }
 
   #await(call: Call): void {
-    const { resolve, reject } = call;
     this.#awaitedCount++;
     call.awaitedIn = this.#round;
-    call.resolve = (result) => {
+    call.resolve = this.#endingWait(call, call.resolve);
+    call.reject = this.#endingWait(call, call.reject);
+  }
+
+  /**
+   * V8 allocates a function expression in the old generation if it is assigned directly to a property. It would keep the result
+   * alive until the next major collection.
+   */
+  #endingWait(call: Call, settle: (value: unknown) => void): (value: unknown) => void {
+    return (value) => {
       this.#stopAwaiting(call);
-      resolve(result);
-    };
-    call.reject = (error) => {
-      this.#stopAwaiting(call);
-      reject(error);
+      settle(value);
     };
   }
 

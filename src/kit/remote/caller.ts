@@ -71,7 +71,7 @@ export class Call {
   readonly #hasDeadline: boolean;
   readonly #giveUp: () => void;
   #key: CallKey | undefined;
-  #settle!: (isResult: boolean, value: unknown) => void;
+  readonly #settle: (isResult: boolean, value: unknown) => void;
 
   constructor(
     caller: Caller,
@@ -92,7 +92,9 @@ export class Call {
     this.input = input === undefined ? undefined : toJson(input);
     this.#key = idempotencyKey === undefined ? undefined : caller.keyOf(idempotencyKey);
     this.#endMs = Date.now() + giveUpAfterMs;
-    this.#giveUp = () =>
+    // V8 would allocate these functions in the old generation if they were assigned directly to fields, and keep each result.
+    let settle!: (isResult: boolean, value: unknown) => void;
+    const giveUp = (): void =>
       this.reject(
         this.failure ?? (this.owner.isAsking ? (this.owner.failure ?? tokenTimeout(giveUpAfterMs)) : expired()),
       );
@@ -100,8 +102,8 @@ export class Call {
     // Outside of the promise, so that an invalid signal ends the call before it is sent.
     signal?.addEventListener('abort', abort);
     this.result = new Promise((resolve, reject) => {
-      const timer = setTimeout(this.#giveUp, Math.min(giveUpAfterMs, MAX_DELAY_MS));
-      this.#settle = (isResult, value) => {
+      const timer = setTimeout(giveUp, Math.min(giveUpAfterMs, MAX_DELAY_MS));
+      settle = (isResult, value) => {
         if (!this.isSettled) {
           this.isSettled = true;
           clearTimeout(timer);
@@ -111,6 +113,8 @@ export class Call {
         }
       };
     });
+    this.#giveUp = giveUp;
+    this.#settle = settle;
     this.owner = new Owner(caller.login, this.signal);
   }
 
