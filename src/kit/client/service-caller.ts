@@ -37,6 +37,7 @@ import { ClusterWatches } from './cluster-watches.ts';
 import { FollowedTopics, type TopicMessages } from './followed-topics.ts';
 import * as Messages from './messages.ts';
 import { PeerCheck } from './peer-check.ts';
+import { CallPatience, ProgramCall } from './program-call.ts';
 import type { CallKind } from './query-order.ts';
 import { ServiceConnection } from './service-connection.ts';
 import { type SessionOwner, Sessions, type SessionsOptions } from './sessions.ts';
@@ -234,29 +235,23 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       const bytes = hasTrace ? withTrace(plain, span.context) : plain;
       const traced = tracing(resolve, reject);
       const fail = this.#awaitedVersion === undefined ? traced : this.#explainingVersion(name, traced);
-      const isShared = options?.isUnordered === true;
-      const orderAs = isShared ? undefined : this.#kindOf(name, isQuery);
-      const call: Call = {
+      const orderAs = options?.isUnordered ? undefined : this.#kindOf(name, isQuery);
+      const call = new ProgramCall(
         name,
-        patience,
-        queue: undefined,
-        previous: undefined,
-        next: undefined,
-        bytes: orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
+        orderAs === 'query' || orderAs === 'unknown' ? withStampRequest(bytes) : bytes,
         isQuery,
-        isShared,
-        isIndependent: options?.isIndependent === true,
-        acceptsJson: options?.acceptsJson === true,
         orderAs,
-        onRemark: span?.onRemark ?? options?.onRemark,
-        resolve: span?.resolving(resolve) ?? resolve,
-        reject: key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
-      };
+        options,
+        span?.resolving(resolve) ?? resolve,
+        key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
+      );
+      call.patience = patience;
+      call.onRemark = span?.onRemark ?? options?.onRemark;
       if (patience !== undefined) {
         this.#limitWait(call, patience, signal, deadlineMs);
       }
       this.#flow.add(call);
-      if (isShared && !this.#flow.inFlight.isEmpty) {
+      if (call.isShared && !this.#flow.inFlight.isEmpty) {
         this.#afterTurn ??= this.#platform.scheduler.soon(this.#sendAfterTurn);
       } else {
         this.#connection.sendSoon();
@@ -460,13 +455,8 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       return undefined;
     }
     const madeNs = this.#nowNs;
-    return {
-      madeNs,
-      deadlineNs: madeNs + Math.min(deadlineMs ?? Infinity, timeLeftMs) * MILLISECOND_NS,
-      isOpaque: deadlineMs === undefined && !isPatient && !name.startsWith(BUILT_IN),
-      sentNs: undefined,
-      hasEnded: false,
-    };
+    const deadlineNs = madeNs + Math.min(deadlineMs ?? Infinity, timeLeftMs) * MILLISECOND_NS;
+    return new CallPatience(madeNs, deadlineNs, deadlineMs === undefined && !isPatient && !name.startsWith(BUILT_IN));
   }
 
   /** Rejects in the next turn, so that a caller who retries at once cannot block the event loop. */

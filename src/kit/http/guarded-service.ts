@@ -27,14 +27,22 @@ export type Method = (input: unknown, options: CallOptions) => Promise<unknown>;
 /** An HTTP request, or a WebSocket. */
 export type Requester = Pick<Incoming, 'onAbort' | 'toRequest'>;
 
-/** A request that counts toward the limits of calls. */
-export interface Pending {
+/**
+ * A request that counts toward the limits of calls. Like its parts, it is no literal: after a failover with many waiting requests,
+ * V8 might allocate all later ones in the old generation.
+ */
+export class Pending {
   readonly slot: Slot;
   /** Aborted at the deadline, and when the client disconnects. */
-  readonly signal: RequestSignal;
+  readonly signal: RequestSignal = new RequestSignal();
   /** The deadline, by `performance.now()`. */
   readonly endMs: number;
-  isCalled: boolean;
+  isCalled: boolean = false;
+
+  constructor(slot: Slot, endMs: number) {
+    this.slot = slot;
+    this.endMs = endMs;
+  }
 }
 
 /** A name of this length fits into the shortest message that a client can be limited to. */
@@ -171,8 +179,8 @@ export class GuardedService {
   async limited<T>(request: Requester, work: (pending: Pending) => Promise<T>, statedMs = Infinity): Promise<T> {
     this.checkOpen();
     const deadline = Math.min(this.settings.deadline, statedMs);
-    const signal = new RequestSignal();
-    const pending = { slot: this.#calls.enter(), signal, endMs: performance.now() + deadline, isCalled: false };
+    const pending = new Pending(this.#calls.enter(), performance.now() + deadline);
+    const { signal } = pending;
     const timer = setTimeout(() => signal.abort('deadline'), deadline);
     const unwatch = request.onAbort(() => signal.abort('disconnect'));
     try {
@@ -216,7 +224,16 @@ export function callFor(
   pending.isCalled = true;
   // A program's wrapper around the method may read the result.
   const acceptsJson = isLightMethod(method);
-  const options = { signal, idempotencyKey, user, isUnordered: true, isIndependent, timeLeftMs, isPatient, acceptsJson };
+  const options = {
+    signal,
+    idempotencyKey,
+    user,
+    isUnordered: true,
+    isIndependent,
+    timeLeftMs,
+    isPatient,
+    acceptsJson,
+  };
   return acceptsJson ? method(input, options) : method(input, { ...options, signal: signal.toAbortSignal() });
 }
 

@@ -1,9 +1,11 @@
 import type { CallSignal } from '../definition/mod.ts';
 
+const NO_LISTENERS: ReadonlyArray<() => void> = [];
+
 /** Interrupts the work of one request. An `AbortController` with its listeners would cost more than the call itself. */
 export class RequestSignal implements CallSignal {
   reason: 'deadline' | 'disconnect' | undefined;
-  #listeners: Array<() => void> = [];
+  #listeners: ReadonlyArray<() => void> = NO_LISTENERS;
 
   get aborted(): boolean {
     return this.reason !== undefined;
@@ -25,7 +27,7 @@ export class RequestSignal implements CallSignal {
   }
 
   addEventListener(_: 'abort', listener: () => void): void {
-    this.#listeners.push(listener);
+    this.#listeners = this.#listeners.concat(listener);
   }
 
   removeEventListener(_: 'abort', listener: () => void): void {
@@ -35,7 +37,7 @@ export class RequestSignal implements CallSignal {
   toAbortSignal(): AbortSignal {
     const controller = new AbortController();
     const abort = () => controller.abort(this.reason === 'deadline' ? this.reason : undefined);
-    this.aborted ? abort() : this.#listeners.push(abort);
+    this.aborted ? abort() : this.addEventListener('abort', abort);
     return controller.signal;
   }
 }

@@ -299,7 +299,7 @@ export class SocketConnection implements Requester {
     const { signal, slot } = pending;
     const endMs = performance.now() + (deadlineOf(frame.deadline) ?? Infinity);
     const method = this.#service.requireMethod(name);
-    const input = checkedInput(text, frame.input, slot.hold);
+    const input = checkedInput(text, frame.input, (heapLength) => slot.hold(heapLength));
     if (this.#service.settings.authorize !== undefined) {
       await this.#service.admit(this, { kind: 'call', name, input }, signal);
     }

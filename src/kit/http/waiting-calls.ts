@@ -4,13 +4,28 @@ import { notApplied } from '../wire/mod.ts';
 const OWN_LENGTH = 8 * 1024;
 
 /** The share of one call in the gateway's limits. */
-export interface Slot {
+export class Slot {
+  readonly #calls: WaitingCalls;
+  #held: number = 0;
+
+  constructor(calls: WaitingCalls) {
+    this.#calls = calls;
+  }
+
   /**
    * Sets the number of bytes that the call holds.
    * @throws CallError GATEWAY_BUSY
    */
-  hold(length: number): void;
-  release(): void;
+  hold(length: number): void {
+    const wanted = Math.max(0, length - OWN_LENGTH);
+    this.#calls.resize(this.#held, wanted);
+    this.#held = wanted;
+  }
+
+  release(): void {
+    this.hold(0);
+    this.#calls.leave();
+  }
 }
 
 /** Limits the calls in progress, by number and by memory. */
@@ -39,29 +54,32 @@ export class WaitingCalls {
       );
     }
     this.#count++;
-    let held = 0;
-    const hold = (length: number) => {
-      const wanted = Math.max(0, length - OWN_LENGTH);
-      const others = this.#length - held;
-      // A call that exceeds the limit alone is admitted, because no retry could succeed.
-      if (wanted > held && others > 0 && others + wanted > this.#maxLength) {
-        throw notApplied(
-          'GATEWAY_BUSY',
-          `waiting calls hold ${others} bytes, this one needs ${wanted} more, and maxWaitingLength of the gateway is ` +
-            `${this.#maxLength}; call again later`,
-        );
-      }
-      held = wanted;
-      this.#length = others + wanted;
-    };
-    const release = () => {
-      hold(0);
-      this.#count--;
-      while (this.#count === 0 && this.#onEmpty.length > 0) {
-        this.#onEmpty.pop()!();
-      }
-    };
-    return { hold, release };
+    return new Slot(this);
+  }
+
+  /**
+   * Changes the bytes that a slot holds.
+   * @throws CallError GATEWAY_BUSY
+   */
+  resize(held: number, wanted: number): void {
+    const others = this.#length - held;
+    // A call that exceeds the limit alone is admitted, because no retry could succeed.
+    if (wanted > held && others > 0 && others + wanted > this.#maxLength) {
+      throw notApplied(
+        'GATEWAY_BUSY',
+        `waiting calls hold ${others} bytes, this one needs ${wanted} more, and maxWaitingLength of the gateway is ` +
+          `${this.#maxLength}; call again later`,
+      );
+    }
+    this.#length = others + wanted;
+  }
+
+  /** Called when a slot is released. */
+  leave(): void {
+    this.#count--;
+    while (this.#count === 0 && this.#onEmpty.length > 0) {
+      this.#onEmpty.pop()!();
+    }
   }
 
   /** Resolves when no call is in progress. */
