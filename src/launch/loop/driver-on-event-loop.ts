@@ -20,7 +20,8 @@ const KEEP_ALIVE = { keepAlive: true };
  * Runs a media driver on the event loop of its only Aeron client. It keeps the process alive until it is closed.
  *
  *     offer ──▶ `send`: the sender alone, at once
- *     datagram, timer or `ring` ──▶ a turn: duty cycle, then the listeners of the doorbell
+ *     datagram ──▶ duty cycle without the sender, then the listeners; a turn follows when the program has had the reply
+ *     timer or `ring` ──▶ a turn: duty cycle, then the listeners of the doorbell
  *
  * A turn that has only received does not check for more: a socket that is still readable wakes the event loop again.
  */
@@ -111,6 +112,24 @@ export class DriverOnEventLoop implements DriverBell {
     this.#turn();
   };
 
+  readonly #onDatagram = (): void => {
+    if (this.#isBusy) {
+      this.#turn();
+      return;
+    }
+    this.#offerCount = 0;
+    this.doorbell.isInDutyCycle = true;
+    const workCount = this.#engine.sharedAgentInvoker.invoke();
+    this.doorbell.isInDutyCycle = false;
+    if (workCount > 0 || this.#runSender() > 0) {
+      this.#wasUsed ||= workCount > 0;
+      this.#soon ??= this.#scheduler.soon(this.#onSoon);
+    } else {
+      this.#planSleep(this.#clock.nanoTime());
+    }
+    this.doorbell.deliver(false);
+  };
+
   readonly #turn = (): void => {
     const nowNs = this.#clock.nanoTime();
     const isTick = nowNs >= this.#tickNs;
@@ -162,7 +181,7 @@ export class DriverOnEventLoop implements DriverBell {
 
   #planSleep(nowNs: number): void {
     const isInUse = this.#clientId !== undefined && this.#engine.sharedAgentInvoker.isRunning;
-    const sleepNs = isInUse ? this.#sleep(this.#turn) : TICK_NS;
+    const sleepNs = isInUse ? this.#sleep(this.#onDatagram) : TICK_NS;
     this.#isBusy ||= sleepNs <= MILLISECOND_NS;
     if (this.#wasUsed) {
       this.#wasUsed = false;
