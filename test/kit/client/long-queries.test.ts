@@ -159,7 +159,7 @@ describe('A query that is answered after later calls', () => {
     const askedAtS: number[] = [];
     const session = {
       state: SessionState.CONNECTED,
-      session: { isPaused: false },
+      session: { isPaused: false, context: { loadShedding: true } },
       closed: new Promise(() => {}),
       on: () => () => {},
       async close() {},

@@ -20,7 +20,9 @@ const SENDER = { id: 1, encodedPrincipal: new Uint8Array() };
 const ENTRY = { position: 32, nowMs: 0, isLeader: true };
 const STEPS = ['add', 'all', 'send', 'deliver', 'answer', 'tick'] as const;
 const FAULTS = ['refuse', 'refusal', 'loseCall', 'loseAnswer', 'rewind', 'heartbeat'] as const;
-type Step = (typeof STEPS | typeof FAULTS)[number];
+/** The calls of a gateway. */
+const SHARED = ['sharedAdd', 'independentAdd', 'sharedAll', 'send', 'deliver', 'answer'] as const;
+type Step = (typeof STEPS | typeof FAULTS | typeof SHARED)[number];
 /** The release of the leader, for ordered calls. 'replaced' is an earlier one that the client takes for a current one. */
 type Leader = 'current' | 'earlier' | 'replaced';
 
@@ -28,16 +30,19 @@ type Leader = 'current' | 'earlier' | 'replaced';
 function run(steps: readonly Step[], leader?: Leader) {
   const core = new ServiceCore(list as AnyService, { ids: [] }, assert.ifError);
   const calls = new Calls(6);
-  const made: { readonly name: string; result?: unknown; error?: unknown }[] = [];
+  const made: { readonly name: string; readonly isIndependent: boolean; result?: unknown; error?: unknown }[] = [];
   const ingress: Uint8Array[] = [];
   const egress: (() => unknown)[] = [];
   const refusals: number[] = [];
-  const call = (name: string) => {
-    const id = made.push({ name }) - 1;
+  const logged: unknown[] = [];
+  const call = (name: string, isShared = false, isIndependent = false) => {
+    const id = made.push({ name, isIndependent }) - 1;
     calls.add({
       bytes: leader && name === 'all' ? withStampRequest(encodeCall(name, id)) : encodeCall(name, id),
       orderAs: leader && (name === 'all' ? 'query' : 'command'),
       isQuery: name === 'all',
+      isShared,
+      isIndependent,
       resolve: (result) => Object.assign(made[id]!, { result }),
       reject: (error) => Object.assign(made[id]!, { error }),
     });
@@ -45,6 +50,9 @@ function run(steps: readonly Step[], leader?: Leader) {
   const actions: Record<Step, () => unknown> = {
     add: () => call('add'),
     all: () => call('all'),
+    sharedAdd: () => call('add', true),
+    independentAdd: () => call('add', true, true),
+    sharedAll: () => call('all', true),
     tick: () => calls.order.onTick(),
     send() {
       const batch = calls.take(20);
@@ -54,6 +62,7 @@ function run(steps: readonly Step[], leader?: Leader) {
       const bytes = ingress.shift();
       const batch = bytes && decodeMessage(sbeBuffer(bytes), 0, bytes.length);
       if (batch?.kind === 'calls') {
+        logged.push(...(batch.isRead ? [] : batch.calls.map((each) => (each as unknown[])[0])));
         core.call(batch, SENDER, ENTRY, {
           stampsQueries: leader === 'current',
           sendResults: (id, first, outcomes) =>
@@ -92,7 +101,7 @@ function run(steps: readonly Step[], leader?: Leader) {
   drain();
   calls.rewind();
   drain();
-  return { made, applied: (core.state.raw as { ids: number[] }).ids };
+  return { made, logged, applied: (core.state.raw as { ids: number[] }).ids };
 }
 
 function check(
@@ -125,6 +134,20 @@ describe('A client that sends queries as reads', () => {
   it('sees exactly its earlier commands', () => {
     check(STEPS, () => true);
     check(STEPS, () => true, 'current');
+  });
+
+  it('keeps the queries of a gateway out of the log, and lets only independent commands pass them', () => {
+    const steps = fc.array(fc.constantFrom(...SHARED), { maxLength: 100, size: 'max' });
+    const property = fc.property(steps, (each) => {
+      const { made, logged, applied } = run(each);
+      assert(!logged.includes('all'));
+      for (const [id, { result }] of made.entries()) {
+        assert(!Array.isArray(result) || result.every((seen) => seen < id || made[seen]!.isIndependent));
+      }
+      assert.equal(applied.length, made.filter(({ name }) => name === 'add').length);
+    });
+    fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 200 });
+    check([...SHARED, ...FAULTS], (command, query) => command < query);
   });
 
   for (const leader of ['current', 'earlier', 'replaced'] as const) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, getEventListeners } from 'node:events';
 import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { AeronError, type AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { type ClusterClient, SessionState } from '../../../src/cluster/client/mod.ts';
 import { type ClientSession, type Cluster, ClusterRole } from '../../../src/cluster/mod.ts';
@@ -24,7 +25,7 @@ class Session {
   state: SessionState = SessionState.CONNECTED;
   leaderMemberId = 0;
   isClosed = false;
-  readonly session = { isPaused: false, newLeaderTimeoutNs: 5e9 };
+  readonly session = { isPaused: false, newLeaderTimeoutNs: 5e9, context: { loadShedding: true } };
   readonly events = new EventEmitter();
   #end!: (reason: unknown) => void;
   readonly closed = new Promise((resolve) => (this.#end = resolve));
@@ -832,5 +833,56 @@ describe('A command after an open query', () => {
     stage.answer(2);
     stage.caller.onClientUnknown(CLIENT_ID, 1);
     assert.equal(await read, 'CLIENT_FORGOTTEN, unknown');
+  });
+});
+
+describe('the client of a gateway', () => {
+  /** Makes a call in a callback of its own, as a server does, without ending the turn. */
+  async function request(stage: Stage, name = 'add', signal?: AbortSignal): Promise<{ result: Promise<unknown> }> {
+    const options = { isUnordered: true, isIndependent: true, ...(signal && { signal }) };
+    const result = stage.caller.call(name, 1, options).catch(({ code, outcome }: CallError) => `${code}, ${outcome}`);
+    await setImmediate();
+    return { result };
+  }
+
+  it('sends a single request at once, also right after a burst', async () => {
+    const stage = await Stage.opened();
+    let count = 0;
+    stage.session.send = () => count++;
+    await request(stage);
+    assert.equal(count, 1);
+    await request(stage);
+    assert.equal(count, 1);
+    await stage.sent();
+    stage.answer(1);
+    stage.answer(2);
+    await setImmediate();
+    await request(stage);
+    assert.equal(count, 3);
+  });
+
+  it('sends the other requests of a turn in one message of commands, and one of queries', async () => {
+    const stage = new Stage();
+    await stage.sent();
+    stage.egress.acceptsReads = () => true;
+    stage.egress.sendOpened(1, CLIENT_ID, SERVICE, stage.to);
+    for (const name of ['add', 'read', 'add', 'read', 'add', 'read']) {
+      await request(stage, name);
+    }
+    assert.deepEqual(await stage.sent(), ['1 from 1, has 0', '2 from 2, has 0', '3 from 4, has 0']);
+  });
+
+  it('does not send a request that is cancelled or closed during the turn', async () => {
+    const stage = await Stage.opened();
+    const ending = new AbortController();
+    await request(stage);
+    const cancelled = await request(stage, 'add', ending.signal);
+    ending.abort();
+    assert.equal(await cancelled.result, 'CANCELLED, not applied');
+    await setImmediate();
+    const closed = await request(stage);
+    await stage.caller.close();
+    assert.equal(await closed.result, 'CLOSED, not applied');
+    assert.deepEqual(await stage.sent(), ['1 from 1, has 0']);
   });
 });

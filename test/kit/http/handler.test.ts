@@ -38,6 +38,17 @@ describe('a gateway', () => {
     assert.match(await add(6n, ''), /^400 .*INVALID_IDEMPOTENCY_KEY/);
   });
 
+  it("gives the decoded result to a program's wrapper, and to its own calls beside a request", async () => {
+    const { client } = gateway;
+    const own = client.echo({ a: [1] });
+    assert.equal(await gateway.call('/echo', '{"a":[1]}'), '200 {"a":[1]}');
+    assert.deepEqual(await own, { a: [1] });
+    const echo = async (input: unknown, options: object) => Object.keys((await client.echo(input, options)) as object);
+    const wrapper = { ...client, echo };
+    gateway.handle = handler(wrapper);
+    assert.equal(await gateway.call('/echo', '{"a":[1]}'), '200 ["a"]');
+  });
+
   it('refuses bad bodies', async () => {
     const colliding = new Set(Array.from({ length: 100 }, (_, i) => BigInt(i) << 64n));
     const endless = new ReadableStream({ pull: (stream) => stream.enqueue(new Uint8Array(50_000)) });
