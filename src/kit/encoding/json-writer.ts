@@ -48,6 +48,9 @@ export class JsonWriter {
   readonly #json: Uint8Array = new Uint8Array(CAPACITY);
   readonly #jsonView: DataView = new DataView(this.#json.buffer);
   readonly #utf8 = new TextDecoder('utf-8', { fatal: true });
+  readonly #escapes: readonly string[] = Array.from({ length: BACKSLASH + 1 }, (_, code) =>
+    JSON.stringify(String.fromCharCode(code)).slice(1, -1),
+  );
   /** The hashes of the keys of each open object. */
   readonly #keyHashes: Int32Array = new Int32Array(MAX_DEPTH * MAX_KEYS);
   #length: number = 0;
@@ -158,6 +161,7 @@ export class JsonWriter {
 
   #text(data: DataView, start: number, count: number): number {
     const json = this.#json;
+    const view = this.#jsonView;
     let length = this.#length;
     if (length + MAX_ESCAPE_LENGTH * count > CAPACITY - RESERVE) {
       return DECLINED;
@@ -166,18 +170,18 @@ export class JsonWriter {
     let at = start;
     let hash = count | 0;
     json[length++] = QUOTE;
-    for (; at + 4 <= end; at += 4, length += 4) {
-      const word = data.getInt32(at, true);
-      if (needsEscape(word)) {
-        break;
+    while (at < end) {
+      const word = at + 4 <= end ? data.getInt32(at, true) : 0;
+      if (word !== 0 && !needsEscape(word)) {
+        view.setInt32(length, word, true);
+        hash = (Math.imul(hash, 31) + word) | 0;
+        at += 4;
+        length += 4;
+        continue;
       }
-      this.#jsonView.setInt32(length, word, true);
-      hash = (Math.imul(hash, 31) + word) | 0;
-    }
-    for (; at < end; at++) {
-      const byte = data.getUint8(at);
+      const byte = data.getUint8(at++);
       if (byte < SPACE || byte === QUOTE || byte === BACKSLASH) {
-        length = this.#ascii(length, JSON.stringify(String.fromCharCode(byte)).slice(1, -1));
+        length = this.#ascii(length, this.#escapes[byte]!);
       } else {
         json[length++] = byte;
       }
