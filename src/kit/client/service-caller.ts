@@ -63,6 +63,11 @@ const HEARTBEAT_NS = 600 * SECOND_NS;
  * next one, so longer messages would save little.
  */
 const MAX_BATCH_LENGTH = 4096;
+/**
+ * A server sends after this many queries, so that the leader runs them while the server reads further requests. Commands gain more
+ * from sharing a sync.
+ */
+const MAX_TURN_QUERIES = 16;
 /** A call without this much room goes without its trace context, so that tracing cannot make it fail. */
 const MAX_TRACE_LENGTH = 32;
 
@@ -120,6 +125,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   #checkedNs = 0;
   #tick: ScheduledCall | undefined;
   #afterTurn: ScheduledCall | undefined;
+  #turnQueryCount = 0;
   #settleFacts!: (facts: ServiceFacts) => void;
   /** Resolves with the description of the service when the first one arrives. */
   readonly facts = new Promise<ServiceFacts>((resolve) => {
@@ -252,7 +258,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       }
       this.#flow.add(call);
       if (call.isShared && !this.#flow.inFlight.isEmpty) {
-        this.#afterTurn ??= this.#platform.scheduler.soon(this.#sendAfterTurn);
+        this.#sendWithTurn(isQuery);
       } else {
         this.#connection.sendSoon();
       }
@@ -264,8 +270,16 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
    * A server reads each request in a callback of its own, so `sendSoon` would send a message for each. While the cluster has
    * work of this client, later requests therefore wait until all sockets have been read.
    */
-  readonly #sendAfterTurn = (): void => {
+  #sendWithTurn(isQuery: boolean): void {
+    this.#afterTurn ??= this.#platform.scheduler.soon(this.#onTurnEnd);
+    if (isQuery && ++this.#turnQueryCount % MAX_TURN_QUERIES === 0) {
+      this.#connection.sendSoon();
+    }
+  }
+
+  readonly #onTurnEnd = (): void => {
     this.#afterTurn = undefined;
+    this.#turnQueryCount = 0;
     this.#connection.sendSoon();
   };
 

@@ -872,6 +872,18 @@ describe('the client of a gateway', () => {
     assert.deepEqual(await stage.sent(), ['1 from 1, has 0', '2 from 2, has 0', '3 from 4, has 0']);
   });
 
+  it('lets the leader begin with the queries of a long turn', async () => {
+    const stage = await Stage.opened();
+    let count = 0;
+    stage.session.send = () => count++;
+    await request(stage);
+    for (let i = 0; i < 16; i++) {
+      assert.equal(count, 1);
+      await request(stage, 'read');
+    }
+    assert(count > 1);
+  });
+
   it('does not send a request that is cancelled or closed during the turn', async () => {
     const stage = await Stage.opened();
     const ending = new AbortController();
