@@ -8,6 +8,8 @@ const HEAD_LENGTH = 6;
  * miss the processor's cache at each step. It is valid until the keys change.
  */
 export class Guide {
+  /** How far the key of the last `find` lies from its bound toward the next one, from 0 to 1. Negative if that is unknown. */
+  share: number = -1;
   private readonly bounds: readonly Key[];
   private readonly prefix: readonly number[];
   private readonly heads: number[] = [0];
@@ -33,6 +35,7 @@ export class Guide {
     for (let i = 0; i < prefix.length; i++) {
       const order = i < length ? codes[i]! - prefix[i]! : -1;
       if (order !== 0) {
+        this.share = -1;
         return order < 0 ? 0 : heads.length - 1;
       }
     }
@@ -49,6 +52,8 @@ export class Guide {
         low = middle;
       }
     }
+    const width = low > 0 && low + 1 < heads.length ? heads[low + 1]! - heads[low]! : 0;
+    this.share = width > 0 ? (head - heads[low]!) / width : -1;
     return low;
   }
 }

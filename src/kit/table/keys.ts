@@ -27,6 +27,8 @@ const float = new DataView(new ArrayBuffer(8));
 const DIGITS: number[][] = Array.from({ length: 8 }, (_, count) =>
   Array.from({ length: count + 1 }, () => 0x10 + count),
 );
+/** The encodings of the integers that take one byte. */
+const SMALL: readonly Key[] = Array.from({ length: 0x80 }, (_, value) => fromCharCode(0x11, 2 * value));
 const PLAIN = /^[ -~]*$/;
 
 /** Returns undefined for a value that cannot be in a key. The result of an overlong one is cut, but still too long. */
@@ -57,6 +59,9 @@ export function isUnordered(value: unknown): boolean {
 }
 
 function encodeNumber(value: number): Key {
+  if ((value & 0x7f_ffff) === value) {
+    return encodeShort(value & 0x7f_ffff);
+  }
   if (value < 0 || value >= 2 ** 52) {
     return value < 0 ? `\x10${bitsOf(value, 0xff)}` : `\x18${bitsOf(value, 0)}`;
   }
@@ -71,6 +76,17 @@ function encodeNumber(value: number): Key {
   }
   const digits = fromCharCode.apply(undefined, codes);
   return whole === value ? digits : digits + bitsOf(value, 0);
+}
+
+/** Most numbers in keys are integers below 2^23, which need no array of digits. */
+function encodeShort(value: number): Key {
+  if (value < SMALL.length) {
+    return SMALL[value]!;
+  }
+  const last = (value << 1) & 0xff;
+  return value < 0x8000
+    ? fromCharCode(0x12, value >> 7, last)
+    : fromCharCode(0x13, value >> 15, (value >> 7) & 0xff, last);
 }
 
 function bitsOf(value: number, mask: number): Key {

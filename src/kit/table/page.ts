@@ -20,6 +20,8 @@ export const MAX_PAGE_LENGTH: number = PAGE_LENGTH + MAX_VALUE_LENGTH;
 const HEADER = 4;
 const SLOT = 2;
 const LONG = 255;
+/** A search moves away from a wrong guess in growing steps, until they have this number of slots. It then bisects. */
+const FAR = 16;
 
 /** A key in the encoding of `keys.ts`: one character for each byte. */
 export type Key = string;
@@ -89,16 +91,17 @@ export class Page {
   /**
    * Returns the slot of a key. If it is missing, the result is `~slot` for the place where it belongs.
    * @param codes begins with the `length` bytes of the key
-   * @param hint a slot above 0 where the key probably belongs
+   * @param guess a slot that is probably near the key, or -1. Each step of a bisection would miss the processor's cache.
    */
-  find(codes: Uint8Array, length: number, hint: number): number {
+  find(codes: Uint8Array, length: number, guess: number): number {
     const { bytes } = this;
     let low = 0;
     let high = this.count;
     // All keys between the bounds begin with the bytes that the key shares with both of them.
     let sharedBelow = 0;
     let sharedAbove = 0;
-    for (let middle = hint > 0 && hint <= high ? hint - 1 : high >> 1; low < high; ) {
+    let step = guess < 0 ? FAR : 1;
+    for (let middle = guess < 0 ? high >> 1 : Math.min(guess, high - 1); low < high; ) {
       const offset = uint16At(bytes, HEADER + SLOT * middle);
       const start = contentOf(bytes, offset);
       const ownLength = after(bytes, offset) - start;
@@ -118,7 +121,13 @@ export class Page {
         high = middle;
         sharedAbove = i;
       }
-      middle = low === hint && hint > 0 ? low : (low + high) >> 1;
+      if (step < FAR && high - low > step) {
+        middle += order < 0 ? step : -step;
+        step *= 4;
+      } else {
+        middle = (low + high) >> 1;
+        step = FAR;
+      }
     }
     return ~low;
   }

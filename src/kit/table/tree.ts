@@ -138,7 +138,9 @@ export class Tree {
     group.guide ??= new Guide(group.bounds);
     place.pageIndex = group.guide.find(key, codes);
     const page = group.pages[place.pageIndex]!;
-    place.slot = page.find(codes, length, page === place.page ? this.nextSlot : 0);
+    const { share } = group.guide;
+    const evenSlot = share < 0 ? -1 : Math.round(share * group.counts[place.pageIndex]!) | 0;
+    place.slot = page.find(codes, length, page === place.page && this.nextSlot > 0 ? this.nextSlot - 1 : evenSlot);
     place.page = page;
     this.nextSlot = 0;
     this.found = key;
