@@ -1,3 +1,4 @@
+import { compiled, USES_BEFORE_COMPILING } from './compile.ts';
 import { setProperty } from './keys.ts';
 
 type Plain = Record<string, unknown>;
@@ -6,16 +7,13 @@ type Make = (values: readonly unknown[]) => Plain;
 /** Objects with more properties are usually dictionaries. */
 export const MAX_LAYOUT_LENGTH = 48;
 const MAX_NAME_LENGTH = 64;
-/** Compiling takes about as long as it saves in this number of objects. */
-const USES_BEFORE_COMPILING = 256;
 /** The number of layouts that `extended` keeps. It then starts again. */
 const MAX_KNOWN = 4096;
 
-let canCompile = true;
 let knownCount = 0;
 
 /**
- * The names of an object's properties, in their order. A layout that is used often creates its objects with a compiled literal,
+ * The names of an object's properties, in their order. A layout that is used often creates its objects with compiled code,
  * which is several times faster than adding properties one by one. The objects are the same either way.
  */
 export class Layout {
@@ -48,7 +46,7 @@ export class Layout {
       return this.compiled(values);
     }
     const { names } = this;
-    if (++this.useCount === USES_BEFORE_COMPILING && canCompile && names.length <= MAX_LAYOUT_LENGTH) {
+    if (++this.useCount === USES_BEFORE_COMPILING && names.length <= MAX_LAYOUT_LENGTH) {
       this.compiled = compile(names);
     }
     const object: Plain = {};
@@ -83,16 +81,18 @@ export function emptyLayout(depth: number): Layout {
   return starts[depth & 7]!;
 }
 
-/** Names come from peers, and appear only as JSON strings. Without brackets, `__proto__` would set the prototype. */
+/**
+ * Names come from peers, and appear only as JSON strings.
+ *
+ * The objects come from a constructor, which has the name and the prototype of `Object`. If most objects of a literal survive a
+ * garbage collection, as the rows of a bulk load do, V8 allocates all later ones in the old generation, where they are costly.
+ */
 function compile(names: readonly string[]): Make | undefined {
-  const properties = names.map(
-    (name, i) => `${name === '__proto__' ? '["__proto__"]' : JSON.stringify(name)}: values[${i}]`,
-  );
-  try {
-    return new Function('values', `return { ${properties.join(', ')} };`) as Make;
-  } catch (error) {
-    // A content security policy forbids it. Any other error is a stack overflow.
-    canCompile = !(error instanceof EvalError);
+  if (names.includes('__proto__')) {
     return undefined;
   }
+  return compiled(`
+    function Object(values) { ${names.map((name, i) => `this[${JSON.stringify(name)}] = values[${i}];`).join(' ')} }
+    Object.prototype = {}.constructor.prototype;
+    return (values) => new Object(values);`);
 }
