@@ -152,8 +152,11 @@ const MAX_WITH_NEW_VIEWS = 100;
 /** The key under which a view returns its node, also after the call. */
 export const NODE = Symbol('node');
 
-/** A change of a stored object, in the undo log. */
-export interface Note {
+/**
+ * A change of a stored object, in the undo log. It is a class because the notes of a bulk load survive a garbage collection, after
+ * which V8 would allocate all objects of the same literal in the old generation.
+ */
+export class Note {
   readonly node: TrackedNode;
   readonly key: unknown;
   /** The argument for the node's `undo`. */
@@ -161,15 +164,29 @@ export interface Note {
   /** The new stored value. */
   readonly stored: unknown;
   readonly before: Note | undefined;
+
+  constructor(node: TrackedNode, key: unknown, old: unknown, stored: unknown, before: Note | undefined) {
+    this.node = node;
+    this.key = key;
+    this.old = old;
+    this.stored = stored;
+    this.before = before;
+  }
 }
 
-/** An object that a handler has added to the state. */
-interface Written {
+/** An object that a handler has added to the state. It is a class for the same reason as `Note`. */
+class Written {
   readonly given: object;
   readonly node: TrackedNode;
   readonly key: unknown;
   /** Whether it has been replaced by something else. */
-  isGone: boolean;
+  isGone: boolean = false;
+
+  constructor(given: object, node: TrackedNode, key: unknown) {
+    this.given = given;
+    this.node = node;
+    this.key = key;
+  }
 }
 
 /**
@@ -313,7 +330,7 @@ export class Transaction {
       }
       const stored = emptyCopy(value);
       this.written ??= new Map();
-      this.written.set(stored, { given: value, node, key, isGone: false });
+      this.written.set(stored, new Written(value, node, key));
       return stored;
     } catch (error) {
       throw explained(error, node.path() + node.step(key));
@@ -361,7 +378,7 @@ export class Transaction {
 
   /** Records a change of a stored object, before it happens. */
   note(node: TrackedNode, key: unknown, old: unknown, stored?: unknown): void {
-    this.lastNote = { node, key, old, stored, before: this.lastNote };
+    this.lastNote = new Note(node, key, old, stored, this.lastNote);
     this.markChanged(node);
     if (this.format !== 1 || old === KEPT) {
       return;
