@@ -1,4 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
+import { asciiAt } from './ascii.ts';
 import { Collisions } from './collisions.ts';
 import {
   ARRAY,
@@ -29,8 +30,6 @@ import { decodeWtf8, encodeWtf8, isWellFormed } from './wtf8.ts';
 
 /** The maximum length of the strings that are cached. */
 const SHORT = 12;
-/** An array for the character codes of each length up to which building a string from them is faster than a TextDecoder. */
-const CODES = Array.from({ length: 49 }, (_, length) => Array.from({ length }, () => 0));
 
 /**
  * Arrays up to this length are preallocated. When an empty array grows, V8 allocates space for 17 elements, which
@@ -99,7 +98,7 @@ export function decodeFields(
   data: Uint8Array,
   start: number,
   end: number,
-  count: number,
+  names: readonly string[],
   onObject: (value: unknown) => void,
   given?: readonly unknown[],
 ): unknown[] {
@@ -107,10 +106,22 @@ export function decodeFields(
   isFromClient = false;
   arrayIndexOf = arrayIndexIn(NEWEST_FORMAT);
   position = start;
-  const values = new Array<unknown>(count);
+  // Unlike `new Array`, a copy is never allocated in the old generation: see `Layout`.
+  const values: unknown[] = names.slice();
   try {
-    for (let i = 0; i < count; i++) {
-      const value = given !== undefined && (data[position]! & 0xe0) === TEXT ? skipText(given[i]) : read(1);
+    for (let i = 0; i < values.length; i++) {
+      const head = data[position]!;
+      if ((head & 0xe0) === UINT) {
+        position++;
+        values[i] = head < 24 ? head : readLength(head);
+        continue;
+      }
+      if ((head & 0xe0) === TEXT) {
+        position++;
+        values[i] = readFieldText(head, given?.[i]);
+        continue;
+      }
+      const value = read(1);
       values[i] = value;
       if (typeof value === 'object') {
         onObject(value);
@@ -281,7 +292,13 @@ function readProperties(head: number, depth: number): Record<string, unknown> {
     }
     extended.lastBytes ??= Uint8Array.prototype.slice.call(bytes, start, position);
     layout = extended;
-    values[i] = read(depth);
+    const next = bytes[position]!;
+    if (next < 24) {
+      values[i] = next;
+      position++;
+    } else {
+      values[i] = read(depth);
+    }
   }
   return layout.make(values);
 }
@@ -494,22 +511,24 @@ function readText(head: number): string {
   }
   const isCached = length <= SHORT && start + SHORT <= bytes.length;
   return (
-    (isCached ? cachedAscii(start, length) : ascii(start, length)) ??
+    (isCached ? cachedAscii(start, length) : asciiAt(bytes, start, length)) ??
     textDecoder.decode(bytes.subarray(start, position))
   );
 }
 
-function skipText(text: unknown): unknown {
-  const length = readLength(bytes[position++]!);
+/** The texts of rows rarely repeat, so a lookup in the cache would cost more than it saves. */
+function readFieldText(head: number, known: unknown): unknown {
+  const length = readCount(head, 1, 0);
+  const start = position;
   position += length;
-  return text;
+  return known ?? asciiAt(bytes, start, length) ?? textDecoder.decode(bytes.subarray(start, position));
 }
 
 function isDigit(byte: number | undefined): boolean {
   return byte !== undefined && byte >= 0x30 && byte <= 0x39;
 }
 
-/** Like `ascii`, with the cache. It reads up to `SHORT` bytes. */
+/** Like `asciiAt`, with the cache. It reads up to `SHORT` bytes. */
 function cachedAscii(start: number, length: number): string | undefined {
   const data = bytes;
   const first = wordAt(data, start) & MASKS[length + 8]!;
@@ -526,7 +545,7 @@ function cachedAscii(start: number, length: number): string | undefined {
   ) {
     return known;
   }
-  const text = ascii(start, length);
+  const text = asciiAt(data, start, length);
   if (text !== undefined) {
     knownWords[place] = first;
     knownWords[place + 1] = second;
@@ -538,22 +557,6 @@ function cachedAscii(start: number, length: number): string | undefined {
 
 function wordAt(data: Uint8Array, index: number): number {
   return data[index]! | (data[index + 1]! << 8) | (data[index + 2]! << 16) | (data[index + 3]! << 24);
-}
-
-/** Decodes a text that is short and ASCII; otherwise returns undefined. */
-function ascii(start: number, length: number): string | undefined {
-  if (length >= CODES.length) {
-    return undefined;
-  }
-  const data = bytes;
-  const codes = CODES[length]!;
-  let all = 0;
-  for (let i = 0; i < length; i++) {
-    const code = data[start + i]!;
-    codes[i] = code;
-    all |= code;
-  }
-  return all < 0x80 ? String.fromCharCode.apply(undefined, codes) : undefined;
 }
 
 function readSimple(head: number): unknown {

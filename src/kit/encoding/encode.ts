@@ -149,6 +149,50 @@ export function encodeFields(
   }
 }
 
+/**
+ * Like `encodeFields`, for the next version of encoded values. It copies the bytes of those that are unchanged.
+ * @throws as `encode`
+ */
+export function encodeChangedFields(
+  old: { readonly bytes: Uint8Array; readonly values: readonly unknown[] },
+  values: readonly unknown[],
+  fields: readonly string[],
+  name: string,
+): Uint8Array {
+  const start = position;
+  const source = old.bytes;
+  let i = 0;
+  try {
+    // Within one buffer, a copy needs no `subarray`.
+    writeEncoded(source);
+    let copied = 0;
+    for (let at = 1; i < fields.length; i++) {
+      const found = endOfFrozen(source, at);
+      const end = found < 0 ? ~found : found;
+      if (found < 0 || !Object.is(values[i], old.values[i])) {
+        writeAgain(start + copied, start + at);
+        write(values[i], FIELD_DEPTH);
+        copied = end;
+      }
+      at = end;
+    }
+    writeAgain(start + copied, start + source.length);
+    return shortLivedCopy(bytes, start + source.length, position);
+  } catch (error) {
+    throw explained(within(error, propertyStep(fields[i] ?? '')), name);
+  } finally {
+    position = start;
+  }
+}
+
+function writeAgain(start: number, end: number): void {
+  if (end > start) {
+    reserve(end - start);
+    bytes.copyWithin(position, start, end);
+    position += end - start;
+  }
+}
+
 function releaseBuffer(): void {
   position = 0;
   bytes = new Uint8Array(INITIAL_LENGTH);
@@ -278,7 +322,7 @@ function writeArray(array: readonly unknown[], depth: number): void {
     for (; i < length; i++) {
       const element = elementAt(array, i);
       const known = stored?.[i];
-      if (known !== undefined && known.row === element) {
+      if (known !== undefined && (known.row ?? known) === element) {
         writeStored(known, depth + 1);
       } else {
         write(element, depth);
@@ -298,8 +342,9 @@ function writeStored({ row, layout, bytes: source, start }: StoredRow, depth: nu
   for (let i = 0, at = start; i < names.length; i++) {
     const end = endOfFrozen(source, at);
     writeRange(encodedNames[i]!, 0, encodedNames[i]!.length);
-    if (end >= 0) {
-      writeRange(source, at, end);
+    const next = end >= 0 ? end : ~end;
+    if (end >= 0 || row === undefined) {
+      writeRange(source, at, next);
     } else {
       try {
         write(row[names[i]!], depth);
@@ -307,7 +352,7 @@ function writeStored({ row, layout, bytes: source, start }: StoredRow, depth: nu
         throw within(error, propertyStep(names[i]!));
       }
     }
-    at = end >= 0 ? end : ~end;
+    at = next;
   }
 }
 

@@ -150,6 +150,44 @@ export function hashOfFields(layout: Layout, values: readonly unknown[], hash: n
   return mix(result, TAG.END);
 }
 
+/**
+ * Writes `hashOfFields` of two versions of an object to `hashes`. Each step of a hash waits for the one before, so the processor
+ * computes two of them in the time of one.
+ */
+export function hashVersions(
+  layout: Layout,
+  old: readonly unknown[],
+  values: readonly unknown[],
+  hashes: Int32Array,
+): void {
+  layout.hashedWords ??= wordsOf(layout.names);
+  const { hashedWords } = layout;
+  let first = mix(0, TAG.OBJECT);
+  let second = first;
+  for (let i = 0, at = 0; at < hashedWords.length; i++) {
+    for (const end = at + 1 + ((hashedWords[at]! + 1) >> 1); at < end; at++) {
+      first = mix(first, hashedWords[at]!);
+      second = mix(second, hashedWords[at]!);
+    }
+    const value = values[i];
+    if (typeof value !== 'string' || value !== old[i]) {
+      first = hashOf(old[i], first);
+      second = hashOf(value, second);
+      continue;
+    }
+    const { length } = value;
+    first = mix(first ^ TAG.TEXT, length);
+    second = mix(second ^ TAG.TEXT, length);
+    for (let j = 0; j < length; j += 2) {
+      const pair = j + 1 < length ? value.charCodeAt(j) | (value.charCodeAt(j + 1) << 16) : value.charCodeAt(j);
+      first = mix(first, pair);
+      second = mix(second, pair);
+    }
+  }
+  hashes[0] = mix(first, TAG.END);
+  hashes[1] = mix(second, TAG.END);
+}
+
 /** What `hashOfText` mixes for each text: its length, and pairs of characters. */
 function wordsOf(texts: readonly string[]): Int32Array {
   const words: number[] = [];

@@ -54,6 +54,7 @@ export {
   type BytesTarget,
   encode,
   encodeCall,
+  encodeChangedFields,
   encodeFields,
   encodeList,
   encodeListHead,
@@ -61,7 +62,7 @@ export {
   encodePairInto,
   encodeState,
 } from './encode.ts';
-export { hashOf, hashOfBytes, hashOfFields } from './hash.ts';
+export { hashOf, hashOfBytes, hashOfFields, hashVersions } from './hash.ts';
 export { JsonText } from './json-writer.ts';
 export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';

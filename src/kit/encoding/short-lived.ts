@@ -18,7 +18,7 @@ export function shortLivedCopy(source: Uint8Array, start: number, end: number): 
   }
   const copy = new Uint8Array(block, used, length);
   used += length;
-  if (length > 64) {
+  if (length > 32) {
     copy.set(source.subarray(start, end));
   } else {
     for (let i = 0; i < length; i++) {

@@ -7,7 +7,8 @@ const MAX_ARRAYS = 4;
 
 /** A frozen row, and where `encodeFields` has written its values. */
 export interface StoredRow {
-  readonly row: Readonly<Record<string, unknown>>;
+  /** Undefined if no handler can see the row. It is then not decoded, and this object takes its place in the array. */
+  readonly row: Readonly<Record<string, unknown>> | undefined;
   readonly layout: Layout;
   readonly bytes: Uint8Array;
   readonly start: number;

@@ -5,13 +5,15 @@
  *
  *     table.ts, types.ts   what users declare
  *     views.ts             the methods that handlers call, with range.ts, scan.ts, range-delete.ts and declarations.ts
- *     store.ts             rows and their indexes, with row-schema.ts, row-codec.ts and keys.ts
+ *     store.ts             rows and their indexes, with change.ts, row-codec.ts and keys.ts
+ *     row-schema.ts        validation, with zod-shortcut.ts and zod-tests.ts
  *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
  *     differences.ts       the rows in which two tables differ
  *     state-tables.ts      copying, storing and redefining the tables of a state
  *
  * `kit/state` adds transactions and live queries. Nothing that members compare or count depends on the layout of pages.
  */
+export type { Change, Version } from './change.ts';
 export { declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { END } from './keys.ts';
@@ -34,8 +36,8 @@ export {
   withDeclaredTables,
   withOpenTables,
 } from './state-tables.ts';
-export { type Change, type Index, TableStore, type Version } from './store.ts';
+export { type Index, TableStore } from './store.ts';
 export { table } from './table.ts';
 export { Place } from './tree.ts';
 export type { Table, TableIndex, TablePage, TableRemovals } from './types.ts';
-export { TableView, viewOf } from './views.ts';
+export { TableView, unreadRowsOf, viewOf } from './views.ts';

@@ -1,5 +1,13 @@
 import { AeronError } from '../../platform/mod.ts';
-import { decodeFields, encode, encodeFields, isOwn, Layout, type StoredRow } from '../encoding/mod.ts';
+import {
+  decodeFields,
+  encode,
+  encodeChangedFields,
+  encodeFields,
+  isOwn,
+  Layout,
+  type StoredRow,
+} from '../encoding/mod.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** The names of a row's fields, in their order. */
@@ -9,6 +17,11 @@ export type Shape = readonly string[];
 export interface Fields {
   readonly layout: Layout;
   readonly values: readonly unknown[];
+}
+
+/** Fields with their encoding, which is for short use. */
+export interface EncodedFields extends Fields {
+  readonly bytes: Uint8Array;
 }
 
 const MAX_SHAPES = 255;
@@ -47,21 +60,34 @@ export class RowCodec {
 
   /**
    * Returns the bytes of a row, which are for short use, and what reading them would give.
+   * @param before the version that it replaces
    * @throws AeronError NOT_PLAIN_DATA
    */
-  encode(row: Row): Fields & { readonly bytes: Uint8Array } {
+  encode(row: Row, before?: EncodedFields): EncodedFields {
     const shape = Object.keys(row);
     const number = this.numberOf(shape);
     if (number === MAX_SHAPES) {
       const bytes = encodeFields(number, [row], WRAPPER, '');
       return { ...this.read(bytes, 0, bytes.length), bytes };
     }
-    const values = Object.values(row);
-    const bytes = encodeFields(number, values, shape, 'row');
     const layout = this.layoutOf(number) ?? new Layout(shape);
-    // The handler keeps its objects, so the row needs copies.
-    const copies = values.some(isObject) ? decodeFields(bytes, 1, bytes.length, shape.length, freeze, values) : values;
-    return { layout, values: copies, bytes };
+    const values = Object.values(row);
+    return layout === before?.layout
+      ? this.encodeChanged(before, values)
+      : withCopies(layout, values, encodeFields(number, values, shape, 'row'));
+  }
+
+  /**
+   * Like `encode`, for new values in the shape of a row that is not stored with its names.
+   * @throws AeronError NOT_PLAIN_DATA
+   */
+  encodeChanged(before: EncodedFields, values: readonly unknown[]): EncodedFields {
+    const { layout } = before;
+    return withCopies(layout, values, encodeChangedFields(before, values, layout.names, 'row'));
+  }
+
+  hasNames({ bytes }: EncodedFields): boolean {
+    return bytes[0] === MAX_SHAPES;
   }
 
   /**
@@ -74,22 +100,22 @@ export class RowCodec {
   }
 
   /** Returns undefined for a row that is stored with its names. */
-  storedRow(row: Row, bytes: Uint8Array, start: number): StoredRow | undefined {
-    const layout = this.layouts[bytes[start]!];
+  storedRow(row: Row | undefined, bytes: Uint8Array, start: number): StoredRow | undefined {
+    const layout = this.layoutOf(bytes[start]!);
     return layout && { row, layout, bytes, start: start + 1 };
   }
 
   /** @throws AeronError MALFORMED_DATA */
   read(bytes: Uint8Array, start: number, end: number): Fields {
     if (bytes[start] === MAX_SHAPES) {
-      const row = decodeFields(bytes, start + 1, end, 1, freeze)[0] as Row;
+      const row = decodeFields(bytes, start + 1, end, WRAPPER, freeze)[0] as Row;
       return { layout: new Layout(Object.keys(row)), values: Object.values(row) };
     }
     const layout = this.layoutOf(bytes[start]!);
     if (layout === undefined) {
       throw new AeronError('MALFORMED_DATA', `a row has shape ${bytes[start]} of ${this.shapes.length}`);
     }
-    return { layout, values: decodeFields(bytes, start + 1, end, layout.names.length, freeze) };
+    return { layout, values: decodeFields(bytes, start + 1, end, layout.names, freeze) };
   }
 
   private layoutOf(number: number): Layout | undefined {
@@ -99,6 +125,12 @@ export class RowCodec {
     }
     return shape && this.layouts[number];
   }
+}
+
+/** The handler keeps its objects, so the row needs copies. */
+function withCopies(layout: Layout, values: readonly unknown[], bytes: Uint8Array): EncodedFields {
+  const copies = hasObjects(values) ? decodeFields(bytes, 1, bytes.length, layout.names, freeze, values) : values;
+  return { layout, values: copies, bytes };
 }
 
 function isSameShape(shape: Shape, other: Shape): boolean {
@@ -111,6 +143,15 @@ function isSameShape(shape: Shape, other: Shape): boolean {
 
 export function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
+}
+
+export function hasObjects(values: readonly unknown[]): boolean {
+  for (let i = 0; i < values.length; i++) {
+    if (isObject(values[i])) {
+      return true;
+    }
+  }
+  return false;
 }
 
 /** Dates, bytes, Maps and Sets cannot be frozen. */

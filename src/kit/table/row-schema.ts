@@ -3,7 +3,8 @@ import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { ValidationIssue, Validator } from '../definition/mod.ts';
 import { decode, encode, explained, hashOf, isDate, type LogRules, unorderedHashOf } from '../encoding/mod.ts';
-import { isObject, type Row } from './row-codec.ts';
+import { hasObjects, isObject, type Row } from './row-codec.ts';
+import { shortcutOf } from './zod-shortcut.ts';
 
 const MAX_ISSUE_LENGTH = 250;
 const SAMPLE_INTERVAL = 64;
@@ -12,6 +13,8 @@ const rowCounts = new WeakMap<RowSchema, number>();
 
 /** A validator, or a function that returns the row to store or throws. */
 export type RowSchema = Validator | ((row: never) => unknown);
+
+type ValidationResult = ReturnType<Validator['~standard']['validate']>;
 
 interface ZodSchema extends Validator {
   safeParse(value: unknown): {
@@ -46,7 +49,7 @@ export function repeatableRow(
 ): Row {
   const names = Object.keys(given ?? {});
   const values = Object.values(given ?? {});
-  const marks = values.some(isObject) ? values.map((value) => markOf(value, comparesNested)) : undefined;
+  const marks = hasObjects(values) ? values.map((value) => markOf(value, comparesNested)) : undefined;
   const row = outputOf(schema, given, title);
   let i = 0;
   for (const name in row) {
@@ -148,7 +151,11 @@ function validate(schema: RowSchema, given: unknown, title: string): unknown {
   if (!('~standard' in schema)) {
     return schema(given as never);
   }
-  const result = isZod(schema) ? parseWithZod(schema, given) : schema['~standard'].validate(given);
+  const shortcut = shortcutOf(schema);
+  const result: ValidationResult =
+    shortcut !== null && isRow(given)
+      ? shortcut.outputOf(given, (row) => resultOf(schema, row))
+      : resultOf(schema, given);
   if (result instanceof Promise) {
     result.catch(() => {});
     throw invalidRow(title, 'its schema threw an error or is asynchronous');
@@ -161,6 +168,10 @@ function validate(schema: RowSchema, given: unknown, title: string): unknown {
   throw invalidRow(title, field === '' ? message : `field '${field}': ${message}`);
 }
 
+function resultOf(schema: Validator, given: unknown): ValidationResult {
+  return isZod(schema) ? parseWithZod(schema, given) : schema['~standard'].validate(given);
+}
+
 function isZod(schema: Validator): schema is ZodSchema {
   return schema['~standard'].vendor === 'zod' && 'safeParse' in schema;
 }
@@ -168,7 +179,7 @@ function isZod(schema: Validator): schema is ZodSchema {
 /**
  * Zod's `validate` turns any error into a promise. After a stack overflow, the promise hook overflows too, which ends the process.
  */
-function parseWithZod(schema: ZodSchema, given: unknown): ReturnType<Validator['~standard']['validate']> {
+function parseWithZod(schema: ZodSchema, given: unknown): ValidationResult {
   const { data, error } = schema.safeParse(given);
   return error === undefined ? { value: data } : { issues: error.issues };
 }

@@ -6,10 +6,11 @@ import {
   type StoredRow,
   ViewIterator,
 } from '../encoding/mod.ts';
+import type { Change } from './change.ts';
 import type { Key } from './page.ts';
 import { continueAfter, invalidRange, type Range, type Span } from './range.ts';
 import type { Row } from './row-codec.ts';
-import type { Change, TableStore } from './store.ts';
+import type { TableStore } from './store.ts';
 import { Place } from './tree.ts';
 
 /** The heap that a decoded row takes besides its values, in bytes. */
@@ -69,8 +70,11 @@ export class Scan extends ViewIterator<Row> {
     return value === undefined ? { done: true, value } : { done: false, value };
   }
 
-  /** Returns up to this number of further rows. */
-  take(most: number): Row[] {
+  /**
+   * Returns up to this number of further rows.
+   * @param isUnread whether only the encoder gets the array, before the table changes. Its elements may then be stand-ins.
+   */
+  take(most: number, isUnread: boolean = false): Row[] {
     const { store, range, read } = this;
     const wanted = Math.min(most, range.limit - this.taken);
     const rows: Row[] = [];
@@ -96,9 +100,12 @@ export class Scan extends ViewIterator<Row> {
         );
         room = Infinity;
       }
-      const row = store.rowAt(store.primary, place);
+      const { page, slot } = place;
+      const unread =
+        isSent && isUnread ? store.codec.storedRow(undefined, page.bytes, page.valueStart(slot)) : undefined;
+      const row = (unread as Row | undefined) ?? store.rowAt(store.primary, place);
       rows.push(row);
-      stored?.push(store.codec.storedRow(row, place.page.bytes, place.page.valueStart(place.slot)));
+      stored?.push(unread ?? store.codec.storedRow(row, page.bytes, page.valueStart(slot)));
     }
     if (stored !== undefined) {
       noteStoredRows(rows, stored, store);

@@ -1,12 +1,14 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
-import { hashOfFields, hasRule, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
+import { hasRule, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
+import { Change, Version } from './change.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, isUnordered, MAX_KEY_LENGTH, NO_VALUE } from './keys.ts';
 import { type Key, MAX_VALUE_LENGTH } from './page.ts';
-import { type Fields, isObject, type Row, RowCodec, type Shape } from './row-codec.ts';
+import { type EncodedFields, type Fields, hasObjects, isObject, type Row, RowCodec, type Shape } from './row-codec.ts';
 import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow, sampleRow } from './row-schema.ts';
 import { Place, Tree } from './tree.ts';
+import { shortcutOf } from './zod-shortcut.ts';
 
 /** The definition of a primary key or an index. */
 export interface IndexSpec {
@@ -22,23 +24,6 @@ export interface IndexSpec {
  */
 export interface Index extends IndexSpec {
   readonly tree: Tree;
-}
-
-/** One version of a row, for the time of a call. Only `row` is ever given to a handler, and is frozen then. */
-export interface Version extends Fields {
-  readonly row: Row;
-  readonly bytes: Uint8Array;
-  /** Its key in each of `indexes`. */
-  readonly keys: readonly Key[];
-  readonly hash: number;
-}
-
-/** A write that has passed all checks, with what is needed to undo it. */
-export interface Change {
-  readonly before: Version | undefined;
-  readonly after: Version | undefined;
-  readonly oldHash: number;
-  readonly oldShapeCount: number;
 }
 
 /** The rows and indexes of a table. */
@@ -147,7 +132,7 @@ export class TableStore implements TableSummary {
     }
     const fields = this.codec.read(page.bytes, page.valueStart(slot), page.valueEnd(slot));
     // The handler could change a date, or compare objects by identity.
-    this.lastRead = fields.values.some(isObject) ? undefined : { key, revision: this.revision, fields };
+    this.lastRead = hasObjects(fields.values) ? undefined : { key, revision: this.revision, fields };
     return Object.freeze(fields.layout.make(fields.values));
   }
 
@@ -183,7 +168,8 @@ export class TableStore implements TableSummary {
     const bytes = shortLivedCopy(page.bytes, page.valueStart(slot), page.valueEnd(slot));
     const { lastRead } = this;
     const isKnown = lastRead?.revision === this.revision && lastRead.key === key;
-    return this.versionOf(bytes, isKnown ? lastRead.fields : this.codec.read(bytes, 0, bytes.length), undefined, key);
+    const { layout, values } = isKnown ? lastRead.fields : this.codec.read(bytes, 0, bytes.length);
+    return this.versionOf({ layout, values, bytes }, undefined, key);
   }
 
   /**
@@ -192,27 +178,64 @@ export class TableStore implements TableSummary {
    * @throws AeronError INVALID_ROW, INVALID_KEY, NOT_PLAIN_DATA; Rejection DUPLICATE_KEY
    */
   prepare(before: Version | undefined, given: unknown, rules?: LogRules): Change {
-    const { indexes, title, revision } = this;
+    const { title, revision } = this;
     const mayChange = rules !== undefined && !this.keepsRows;
     const isStrict = mayChange && rules.enforces('changingSchemas');
     const row = isStrict
       ? repeatableRow(this.schema, given, title, hasRule(rules.format, 'singleValidation'))
       : checkedRow(this.schema, given, title);
-    const fields = this.codec.encode(row);
-    const { bytes } = fields;
-    if (bytes.length > MAX_VALUE_LENGTH) {
-      throw invalidRow(
-        title,
-        `it has ${bytes.length} bytes, and the limit is ${MAX_VALUE_LENGTH}; split it into several rows`,
-      );
-    }
+    const fields = this.codec.encode(row, before);
+    this.checkLength(fields);
     if (revision !== this.revision) {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
-    const after = this.versionOf(bytes, fields, before);
+    const after = this.versionOf(fields, before);
     if (mayChange && !isStrict && rules.askedStrictness === undefined) {
       sampleRow(this.schema!, after.row, title, rules);
     }
+    return this.checkedChange(before, after);
+  }
+
+  /**
+   * Like `prepare`, for new primitive values in fields that a row already has. It needs neither a merged row nor a run of the
+   * schema. Returns undefined unless the schema is certain to return the result as it is.
+   */
+  prepareEdit(before: Version, names: readonly string[], given: readonly unknown[]): Change | undefined {
+    const tests = this.keepsRows ? undefined : shortcutOf(this.schema!)?.tests;
+    if ((tests === undefined && !this.keepsRows) || this.codec.hasNames(before)) {
+      return undefined;
+    }
+    const shape = before.layout.names;
+    const values = before.values.slice();
+    for (let i = 0; i < names.length; i++) {
+      if (given[i] !== undefined) {
+        const at = shape.indexOf(names[i]!);
+        if (at < 0 || isObject(given[i])) {
+          return undefined;
+        }
+        values[at] = given[i];
+      }
+    }
+    // The other fields are tested too, because an earlier schema may have accepted them.
+    if (tests?.accepts(shape, values) === false) {
+      return undefined;
+    }
+    const fields = this.codec.encodeChanged(before, values);
+    this.checkLength(fields);
+    return this.checkedChange(before, this.versionOf(fields, before));
+  }
+
+  private checkLength({ bytes }: EncodedFields): void {
+    if (bytes.length > MAX_VALUE_LENGTH) {
+      throw invalidRow(
+        this.title,
+        `it has ${bytes.length} bytes, and the limit is ${MAX_VALUE_LENGTH}; split it into several rows`,
+      );
+    }
+  }
+
+  private checkedChange(before: Version | undefined, after: Version): Change {
+    const { indexes, title } = this;
     if (before !== undefined && before.keys[0] !== after.keys[0]) {
       throw invalidRow(title, 'an update cannot change the key; delete the row and insert a new one');
     }
@@ -225,15 +248,15 @@ export class TableStore implements TableSummary {
   }
 
   changeOf(before: Version | undefined, after: Version | undefined): Change {
-    return { before, after, oldHash: this.hash, oldShapeCount: this.codec.shapes.length };
+    return new Change(before, after, this.hash, this.codec.shapes.length);
   }
 
-  apply({ before, after, oldHash }: Change): void {
+  apply({ before, after, newHash }: Change): void {
     if (after !== undefined && this.codec.lacksShapeOf(after.bytes)) {
       this.codec.shapes.push(after.layout.names);
     }
     this.replace(before, after);
-    this.hash = (oldHash - (before?.hash ?? 0) + (after?.hash ?? 0)) | 0;
+    this.hash = newHash;
   }
 
   /** Undoes the last change, even if `apply` did not finish. */
@@ -341,20 +364,18 @@ export class TableStore implements TableSummary {
   }
 
   /** @param before lends the keys whose fields are unchanged */
-  private versionOf(bytes: Uint8Array, { layout, values }: Fields, before?: Version, key?: Key): Version {
-    const row = layout.make(values);
-    const keys = new Array<Key>(this.indexes.length);
-    for (let i = 0; i < keys.length; i++) {
-      const index = this.indexes[i]!;
-      if (before !== undefined && haveSameValues(index.fields, row, before.row)) {
-        keys[i] = before.keys[i]!;
-      } else {
-        keys[i] = i === 0 ? (key ?? this.fieldsOf(index, row)) : this.fieldsOf(index, row) + keys[0]!;
+  private versionOf(fields: EncodedFields, before?: Version, key?: Key): Version {
+    const row = fields.layout.make(fields.values);
+    let primary = key ?? '';
+    const keys = this.indexes.map((index, i) => {
+      const isKept = before !== undefined && haveSameValues(index.fields, row, before.row);
+      if (i > 0) {
+        return isKept ? before.keys[i]! : this.fieldsOf(index, row) + primary;
       }
-    }
-    const hash = hashOfFields(layout, values, 0);
-    // Without this step, the sum would often miss that two rows have swapped a value.
-    return { row, layout, values, bytes, keys, hash: Math.imul(hash ^ (hash >>> 15), 0x85eb_ca6b) ^ (hash >>> 7) };
+      primary = isKept ? before.keys[0]! : (key ?? this.fieldsOf(index, row));
+      return primary;
+    });
+    return new Version(fields, row, keys);
   }
 
   /** Encodes the fields of a key or an index in a row. @throws AeronError INVALID_KEY */

@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { areEqual, isOwn, setProperty, show, TABLE } from '../encoding/mod.ts';
+import type { Version } from './change.ts';
 import { checkReadable } from './declarations.ts';
 import { END } from './keys.ts';
 import type { Key } from './page.ts';
@@ -8,7 +9,7 @@ import { deleteRange } from './range-delete.ts';
 import type { Row } from './row-codec.ts';
 import { invalidRow, isRow } from './row-schema.ts';
 import { Scan, type TableAccess } from './scan.ts';
-import { emptyIndexes, type Index, TableStore, type Version } from './store.ts';
+import { emptyIndexes, type Index, TableStore } from './store.ts';
 import type { TablePage } from './types.ts';
 
 const DEFAULT_PAGE_LIMIT = 50;
@@ -39,12 +40,21 @@ class IndexView {
   }
 
   page(options?: unknown): TablePage<Row> {
+    return this.#page(options, false);
+  }
+
+  /** See `unreadRowsOf`. Methods of an instance would take names away from indexes. */
+  static unread(view: IndexView, method: 'range' | 'page', options: unknown): unknown {
+    return method === 'page' ? view.#page(options, true) : view.scan(options).take(Infinity, true);
+  }
+
+  #page(options: unknown, isUnread: boolean): TablePage<Row> {
     const range = rangeOf(this.#store, this.#index, options, this.#access.rules, DEFAULT_PAGE_LIMIT);
     if (range.limit === 0) {
       throw invalidRange(this.#store, 'limit is 0; a page needs at least 1');
     }
     const scan = new Scan(this.#store, this.#access, range);
-    const rows = scan.take(Infinity);
+    const rows = scan.take(Infinity, isUnread);
     const key = scan.finishPage();
     return { rows, next: key === undefined ? null : cursorAt(this.#store, range, key) };
   }
@@ -130,6 +140,11 @@ export class TableView extends IndexView {
     if (shown !== undefined && !areEqual(shown.bytes, before.bytes)) {
       throw invalidRow(store.title, 'the function of update() has written to the same row; return that change instead');
     }
+    const edit = replaces ? undefined : store.prepareEdit(before, names, values);
+    if (edit !== undefined) {
+      this.#access.apply(edit);
+      return Object.freeze(edit.after!.row);
+    }
     const merged = replaces ? {} : before.layout.make(before.values);
     for (let i = 0; i < names.length; i++) {
       // An optional input that is passed on must not reset its field to the default.
@@ -196,6 +211,22 @@ export class TableView extends IndexView {
     }
     return key;
   }
+}
+
+/**
+ * Returns `range` or `page` of a table or its index, for a result that only the encoder gets, so that the rows need no decoding.
+ * Returns undefined if there is no such table or index.
+ */
+export function unreadRowsOf(
+  table: unknown,
+  index: string | undefined,
+  method: 'range' | 'page',
+): ((options: unknown) => unknown) | undefined {
+  if (!(table instanceof TableView) || (index !== undefined && !isOwn(table, index))) {
+    return undefined;
+  }
+  const view: IndexView = index === undefined ? table : Reflect.get(table, index);
+  return (options) => IndexView.unread(view, method, options);
 }
 
 /** Returns a table for use outside of calls. One that is only declared cannot be changed, because modules may share it. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { decode, encode, hashOf, hashOfFields, Layout } from '../../../src/kit/encoding/mod.ts';
 import { plainValue } from './plain-values.ts';
@@ -36,6 +37,25 @@ describe('Objects with the same names', () => {
       { seed: 1, numRuns: 100 },
     );
     assert(!('isRun' in globalThis));
+  });
+
+  it('cannot be told from literals', () => {
+    const [literal, made] = [{ id: 1 }, (decode(encode(often({ id: 1 }))) as object[]).at(-1)!].map((object) => {
+      try {
+        return Object.assign(Object.freeze(object), { id: 2 });
+      } catch (error) {
+        return [String(error), inspect(object), structuredClone(object), Object.getPrototypeOf(object)];
+      }
+    });
+    assert.deepStrictEqual(made, literal);
+  });
+
+  it('keep their texts of each length, with or without ASCII', () => {
+    for (let length = 0; length < 52; length++) {
+      const texts = Array.from({ length: OFTEN }, (_, i) => String(i).padStart(length, 'abcdefg'));
+      const others = Array.from({ length }, (_, i) => `${'x'.repeat(i)}é`.padEnd(length - 1, 'y'));
+      assert.deepEqual(decode(encode([texts, others])), [texts, others]);
+    }
   });
 
   it('are still refused with a repeated or misplaced key, or if they are cut', () => {
