@@ -2,10 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { z } from 'zod';
+import { defineService } from '../../../src/kit/definition/mod.ts';
 import { encode } from '../../../src/kit/encoding/mod.ts';
+import { withUnreadRows } from '../../../src/kit/host/machine/returned-range.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
-import { table } from '../../../src/kit/table/mod.ts';
+import { holdPages, table, withDeclaredTables } from '../../../src/kit/table/mod.ts';
 import { plainValue } from '../encoding/plain-values.ts';
+import { ScriptedService } from '../host/core-script.ts';
+import { zodRows } from './zod-rows.ts';
 
 type Row = { id: number; value?: unknown; more?: unknown };
 const rows = table((row: Row) => row, { key: 'id' });
@@ -44,6 +48,138 @@ describe('The rows that a query returns', () => {
     state.writable.rows.delete(0);
     state.commit();
     assert.deepEqual(encode(all), before);
+  });
+});
+
+describe('A query that only returns a range', () => {
+  const indexed = table((row: Row & { odd: number }) => row, { key: 'id', indexes: { byOdd: ['odd'] } });
+  const answersOf = (values: readonly unknown[]) => {
+    const service = defineService({
+      name: 'rows',
+      state: () => ({
+        rows: indexed.from(values, (value, id) => ({ id, odd: id % 2, value })),
+        list: new Map([[1, 2]]),
+      }),
+      commands: {},
+      queries: {
+        range: (state, limit: number) => state.rows.range({ limit }),
+        rangeSeen: (state, limit: number) => structuredClone(state.rows.range({ limit })),
+        page: {
+          input: z.number(),
+          handle(state, limit) {
+            return state.rows.byOdd.page({ reverse: true, limit: Math.min(limit, 9) });
+          },
+        },
+        pageSeen: (state, limit: number) =>
+          structuredClone(state.rows.byOdd.page({ reverse: true, limit: Math.min(limit, 9) })),
+        noTable: (state) => (state as unknown as { list: typeof indexed }).list.range(),
+      },
+    });
+    const scripted = new ScriptedService(service);
+    return (name: string, input?: unknown) => scripted.call(scripted.open(), 1, [[name, input]])[0] as unknown[];
+  };
+
+  it('has the answer of one that looks at the rows', () => {
+    fc.assert(
+      fc.property(fc.array(plainValue, { minLength: 4 }), fc.integer({ min: 1, max: 12 }), (values, limit) => {
+        const answer = answersOf(values);
+        assert.deepEqual(encode(answer('range', limit)), encode(answer('rangeSeen', limit)));
+        assert.deepEqual(encode(answer('page', limit)), encode(answer('pageSeen', limit)));
+      }),
+      { seed: 4, numRuns: 50 },
+    );
+  });
+
+  it('fails like any other', () => {
+    assert.match(String(answersOf([])('range', -1)), /INVALID_RANGE/);
+    assert.match(String(answersOf([])('noTable')), /HANDLER_FAILED/);
+  });
+
+  it('is recognized only if its source leaves no doubt', () => {
+    const isRecognized = (source: string): boolean => {
+      const handle = new Function(`return Object.values({ ${source} })[0]`)();
+      return withUnreadRows(handle) !== handle;
+    };
+    const certain = [
+      'q: s=>s.t.range()',
+      "q: (s, { a }, c) =>\n s.t.i\n.page({ prefix: ['x', f(c.user?.id)], limit: a ?? -1 })",
+      'q: function (s) { return s.t.range({}); }',
+      'q(s, a) { return s.t.i.range(a) }',
+    ];
+    const doubtful = [
+      'q: (s) => s.t.range().map(f)',
+      'q: (s) => s.t.range(f(1))[0]',
+      'q: (s) => f(s.t.range())',
+      'q: (s) => s.t.range(s.t.range()[0])',
+      'q: (s) => other.t.range(s)',
+      'q: (s, a = s) => s.t.range(a)',
+      "q: (s) => s.t.range('(').map(f + ')')",
+      'q: (s) => s.t.range(/* ( */).map(/* ) */ f)',
+      'q: (s) => s.t.range(<!-- (\n).map(f\n--> )\n)',
+      'q: (s) => s.t.range(\\u0073)',
+      'q: (s) => s.t.range(eval(a))',
+      'q: async (s) => s.t.range()',
+      'q(s) { return s.t.range(arguments[0]); }',
+      'q(s) { return s.t.range(), 1; }',
+      'q(s) { return\ns.t.range(); }',
+      '*q(s) { return s.t.range(); }',
+    ];
+    assert.deepEqual([...certain, ...doubtful].filter(isRecognized), certain);
+  });
+});
+
+describe('A table with a Zod schema', () => {
+  const keyed = { key: 'id' } as const;
+  const attempt = (write: () => unknown): unknown => {
+    try {
+      return encode(write());
+    } catch (error) {
+      return String(error);
+    }
+  };
+
+  it('gives the results, errors, hashes and pages that it would if Zod checked every write', () => {
+    const parses = [0, 0];
+    fc.assert(
+      fc.property(zodRows, fc.constantFrom(6, 7, 9), ({ schema, stored, inserted, changes }, format) => {
+        const [fast, slow] = [schema, schema.refine(() => true)].map((own, side) => {
+          const safeParse = (row: unknown): unknown => {
+            parses[side]!++;
+            return own.safeParse(row);
+          };
+          const each = Object.defineProperty(own.clone(), 'safeParse', { value: safeParse });
+          // The stored rows are from a looser schema.
+          const initial = withDeclaredTables({ rows: rows.from(stored) }, { rows: table(each, keyed) });
+          const state = new TrackedState(initial as { rows: typeof rows }, format);
+          const live = state.writable.rows;
+          const results = [
+            ...inserted.map((row) => attempt(() => live.insert(row))),
+            ...changes.map((change, i) => attempt(() => live.update(i % live.size, change))),
+          ];
+          state.commit();
+          const { hash, length } = state.tables.get('rows')!;
+          const again = new TrackedState({ rows: rows.from(state.readable.rows.range()) }).tables.get('rows')!;
+          assert.deepEqual([hash, length], [again.hash, again.length]);
+          return { results, hash: state.hash, pages: holdPages(state.tables.values()).map(({ bytes }) => bytes) };
+        });
+        assert.deepEqual(fast, slow);
+      }),
+      { seed: Number(process.env['PROPERTY_SEED'] ?? 5), numRuns: 1200 },
+    );
+    assert(parses[0]! < 0.85 * parses[1]!, `Zod ran ${parses.join(' instead of ')} times`);
+  });
+
+  it('runs the getters of a row as often, and in the same order, as Zod', () => {
+    const schema = z.object({ id: z.number(), a: z.number().max(4), b: z.number().default(0) });
+    for (const first of [0, 2, 9]) {
+      const [fast, slow] = [schema, schema.refine(() => true)].map((each) => {
+        let count = first;
+        const get = { get: () => count++, enumerable: true };
+        const live = new TrackedState({ rows: table(each, keyed) }).writable.rows;
+        return [attempt(() => live.insert(Object.defineProperties({} as never, { a: get, id: get }))), count];
+      });
+      assert.deepEqual(fast, slow);
+    }
   });
 });
 

@@ -2,6 +2,7 @@ import { useClock } from '../../../platform/guard/mod.ts';
 import { type AnyHandler, type Context, TOPIC_CURSOR } from '../../definition/mod.ts';
 import { bytesKey, decode, encode } from '../../encoding/mod.ts';
 import { Reads, type TrackedState } from '../../state/mod.ts';
+import { withUnreadRows } from './returned-range.ts';
 
 type Handle = (state: unknown, input: unknown, context: Context) => unknown;
 type Packed = [outcome: Uint8Array, fields: string[] | undefined, readsTime: boolean, sharedInput: string | undefined];
@@ -28,7 +29,7 @@ export class QueryTrace {
     this.#knownInput = knownInput;
   }
 
-  /** Wraps queries so that they report to the trace during which they run. */
+  /** Wraps queries so that they report to the trace during which they run. Their results must go straight to the encoder. */
   static wrap(queries: Readonly<Record<string, AnyHandler>>): Record<string, AnyHandler> {
     const handler =
       (handle: Handle): Handle =>
@@ -40,9 +41,9 @@ export class QueryTrace {
         when(state, input, current === undefined ? context : current.#observed(context, current.ruleReads));
     const wrapped = (query: AnyHandler): AnyHandler =>
       typeof query === 'function'
-        ? handler(query)
+        ? handler(withUnreadRows(query))
         : Object.assign(inheriting(query), {
-            handle: handler(query.handle.bind(query)),
+            handle: handler(withUnreadRows(query.handle).bind(query)),
             ...(query.access !== undefined && query.when !== undefined && { when: rule(query.when.bind(query)) }),
           });
     return Object.fromEntries(Object.entries(queries).map(([name, query]) => [name, wrapped(query)]));
