@@ -247,7 +247,8 @@ function readArray(head: number, depth: number): unknown[] {
   if (isCheck) {
     return checkItems(count, depth);
   }
-  const array = new Array<unknown>(Math.min(count, MAX_PREPARED));
+  // With `new`, V8 may allocate all later arrays in the old generation: see `Layout`.
+  const array = Array<unknown>(Math.min(count, MAX_PREPARED));
   for (let i = 0; i < count; i++) {
     array[i] = read(depth);
   }

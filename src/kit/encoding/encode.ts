@@ -163,21 +163,13 @@ export function encodeChangedFields(
   const source = old.bytes;
   let i = 0;
   try {
-    // Within one buffer, a copy needs no `subarray`.
     writeEncoded(source);
-    let copied = 0;
-    for (let at = 1; i < fields.length; i++) {
-      const found = endOfFrozen(source, at);
-      const end = found < 0 ? ~found : found;
-      if (found < 0 || !Object.is(values[i], old.values[i])) {
-        writeAgain(start + copied, start + at);
-        write(values[i], FIELD_DEPTH);
-        copied = end;
-      }
-      at = end;
+    for (let at = start + 1; i < fields.length; i++) {
+      const found = bytes[at]! < 24 ? at + 1 : endOfFrozen(bytes, at);
+      const isKept = found >= 0 && Object.is(values[i], old.values[i]);
+      at = isKept ? found : replaceField(at, found < 0 ? ~found : found, values[i]);
     }
-    writeAgain(start + copied, start + source.length);
-    return shortLivedCopy(bytes, start + source.length, position);
+    return shortLivedCopy(bytes, start, position);
   } catch (error) {
     throw explained(within(error, propertyStep(fields[i] ?? '')), name);
   } finally {
@@ -185,12 +177,24 @@ export function encodeChangedFields(
   }
 }
 
-function writeAgain(start: number, end: number): void {
-  if (end > start) {
-    reserve(end - start);
-    bytes.copyWithin(position, start, end);
-    position += end - start;
+/** Writes a value in place of a range of the buffer, and returns its end. */
+function replaceField(start: number, end: number, value: unknown): number {
+  const last = position;
+  write(value, FIELD_DEPTH);
+  const length = position - last;
+  const shift = length - (end - start);
+  // A longer value moves along with the bytes before it, which would overwrite it.
+  const from = last + Math.max(0, shift);
+  if (shift !== 0) {
+    reserve(from - last);
+    bytes.copyWithin(end + shift, end, shift > 0 ? position : last);
   }
+  const target = bytes;
+  for (let i = 0; i < length; i++) {
+    target[start + i] = target[from + i]!;
+  }
+  position = last + shift;
+  return start + length;
 }
 
 function releaseBuffer(): void {

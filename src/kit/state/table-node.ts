@@ -33,7 +33,7 @@ export class TableNode extends TrackedNode {
     }
     transaction.notedRowsLength += notedLength(change.before) + notedLength(change.after);
     if (transaction.notedRowsLength <= MAX_NOTED_LENGTH || !hasRule(transaction.format, 'boundedTableCalls')) {
-      transaction.note(this, store.keyIn((change.after ?? change.before)!.row), change, change.rowHash);
+      transaction.note(this, store.keyOf((change.after ?? change.before)!), change, change.rowHash);
       return;
     }
     const checkpoint = store.copyAs(store.field!, undefined);

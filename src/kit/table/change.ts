@@ -15,16 +15,20 @@ export class Version implements EncodedFields {
   readonly layout: Layout;
   readonly values: readonly unknown[];
   readonly bytes: Uint8Array;
-  readonly row: Row;
   /** Its key in each index of the table. */
   readonly keys: readonly Key[];
+  private made: Row | undefined = undefined;
 
-  constructor({ layout, values, bytes }: EncodedFields, row: Row, keys: readonly Key[]) {
+  constructor({ layout, values, bytes }: EncodedFields, keys: readonly Key[]) {
     this.layout = layout;
     this.values = values;
     this.bytes = bytes;
-    this.row = row;
     this.keys = keys;
+  }
+
+  get row(): Row {
+    this.made ??= this.layout.make(this.values);
+    return this.made;
   }
 }
 

@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
-import { hasRule, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
+import { hasRule, type Layout, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
 import { Change, Version } from './change.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, isUnordered, MAX_KEY_LENGTH, NO_VALUE } from './keys.ts';
@@ -26,6 +26,11 @@ export interface Index extends IndexSpec {
   readonly tree: Tree;
 }
 
+type Slots = readonly (readonly number[])[];
+
+/** What a row has under the name of a field that it lacks. */
+const ABSENT: Row = {};
+
 /** The rows and indexes of a table. */
 export class TableStore implements TableSummary {
   /** The field of the state; undefined for a table that is only declared. */
@@ -44,6 +49,9 @@ export class TableStore implements TableSummary {
   /** Changes with each write, so that an iterator knows when to find its place again. */
   revision: number = 0;
   private readonly keepsRows: boolean;
+  private readonly noKeys: readonly Key[];
+  /** By the number of a shape. */
+  private readonly slots: Array<{ readonly layout: Layout; readonly slots: Slots }> = [];
   private lastRead: { readonly key: Key; readonly revision: number; readonly fields: Fields } | undefined = undefined;
 
   constructor(
@@ -59,6 +67,7 @@ export class TableStore implements TableSummary {
     this.keepsRows = isIdentity(schema);
     this.indexes = indexes;
     this.primary = indexes[0]!;
+    this.noKeys = indexes.map(() => '');
     this.codec = new RowCodec(shapes);
     this.hash = hash;
   }
@@ -365,17 +374,42 @@ export class TableStore implements TableSummary {
 
   /** @param before lends the keys whose fields are unchanged */
   private versionOf(fields: EncodedFields, before?: Version, key?: Key): Version {
-    const row = fields.layout.make(fields.values);
-    let primary = key ?? '';
-    const keys = this.indexes.map((index, i) => {
-      const isKept = before !== undefined && haveSameValues(index.fields, row, before.row);
-      if (i > 0) {
-        return isKept ? before.keys[i]! : this.fieldsOf(index, row) + primary;
+    const slots = this.slotsOf(fields);
+    const { values } = fields;
+    const keys = this.noKeys.slice();
+    for (let i = 0; i < keys.length; i++) {
+      const own = slots[i]!;
+      if (before?.layout === fields.layout && haveSameValues(own, values, before.values)) {
+        keys[i] = before.keys[i]!;
+      } else if (i === 0 && key !== undefined) {
+        keys[i] = key;
+      } else {
+        const names = this.indexes[i]!.fields;
+        let encoded = '';
+        for (let j = 0; j < own.length; j++) {
+          encoded = this.extendKey(encoded, names[j]!, own[j]! < 0 ? ABSENT[names[j]!] : values[own[j]!]);
+        }
+        keys[i] = i === 0 ? encoded : encoded + keys[0]!;
       }
-      primary = isKept ? before.keys[0]! : (key ?? this.fieldsOf(index, row));
-      return primary;
-    });
-    return new Version(fields, row, keys);
+    }
+    return new Version(fields, keys);
+  }
+
+  /** Like `keyIn` for the primary key, and faster. */
+  keyOf(version: Version): unknown {
+    const slots = this.slotsOf(version)[0]!;
+    const { values } = version;
+    return slots.length === 1 ? values[slots[0]!] : slots.map((slot) => values[slot]);
+  }
+
+  /** Returns where the fields of each index are among the values of a row. A lookup by name takes several times as long. */
+  private slotsOf({ layout, bytes }: EncodedFields): Slots {
+    let known = this.slots[bytes[0]!];
+    if (known?.layout !== layout) {
+      known = { layout, slots: this.indexes.map(({ fields }) => fields.map((field) => layout.names.indexOf(field))) };
+      this.slots[bytes[0]!] = known;
+    }
+    return known.slots;
   }
 
   /** Encodes the fields of a key or an index in a row. @throws AeronError INVALID_KEY */
@@ -417,9 +451,9 @@ export function emptyIndexes(specs: readonly IndexSpec[]): Index[] {
   return specs.map((spec) => ({ ...spec, tree: new Tree() }));
 }
 
-function haveSameValues(fields: readonly string[], row: Row, other: Row): boolean {
-  for (const field of fields) {
-    if (row[field] !== other[field]) {
+function haveSameValues(slots: readonly number[], values: readonly unknown[], others: readonly unknown[]): boolean {
+  for (let i = 0; i < slots.length; i++) {
+    if (values[slots[i]!] !== others[slots[i]!]) {
       return false;
     }
   }

@@ -49,6 +49,8 @@ export class FieldTests {
   readonly ignoresOthers: boolean;
   private readonly tests: readonly Test[];
   private readonly mayLack: readonly boolean[];
+  /** The longest string that each field accepts whatever its content, or -1. */
+  private readonly freeLengths: readonly number[];
 
   /** @throws for a part that has no test */
   constructor({ shape, catchall }: Definition, depth: number) {
@@ -56,6 +58,7 @@ export class FieldTests {
     need(Reflect.ownKeys(shape).length === this.names.length && !this.names.some((name) => name in Object.prototype));
     const parts = Object.values(shape);
     this.tests = parts.map((part) => testOf(part, depth + 1));
+    this.freeLengths = parts.map(freeLengthOf);
     const types = parts.map(typesOf);
     this.mayLack = types.map((chain) => chain[0] === 'optional' && !chain.includes('default'));
     this.isFlat = !types.flat().some((type) => type === 'object' || type === 'array');
@@ -64,10 +67,19 @@ export class FieldTests {
 
   /** Whether Zod returns an object with these names and values as it is, and in the same order. */
   accepts(names: readonly string[], values: readonly unknown[]): boolean {
-    const { tests, mayLack, names: own } = this;
+    const { tests, mayLack, freeLengths, names: own } = this;
     let count = 0;
     for (let i = 0; i < own.length; i++) {
-      if (count < names.length && names[count] === own[i] ? !tests[i]!(values[count++]) : !mayLack[i]) {
+      if (count < names.length && names[count] === own[i]) {
+        // The commonest fields are tested in place, because the calls would take most of the time.
+        const value = values[count++];
+        const test = tests[i]!;
+        const isCommon =
+          typeof value === 'string' ? value.length <= freeLengths[i]! : test === isInteger && isInteger(value);
+        if (!isCommon && !test(value)) {
+          return false;
+        }
+      } else if (!mayLack[i]) {
         return false;
       }
     }
@@ -175,6 +187,17 @@ function stringTest(checks: readonly Definition[]): Test {
     : (value) => hasLength(value) && patterns.every((pattern) => pattern.test(value as string));
 }
 
+function freeLengthOf(part: Part): number {
+  const { type, check, checks = [] } = definitionOf(part);
+  const own = checks.map(definitionOf);
+  const isFree = type === 'string' && check === undefined && own.every((each) => each.check === 'max_length');
+  return isFree ? Math.min(lengthsOf(own).most, 2 ** 29) : -1;
+}
+
+function isInteger(value: unknown): boolean {
+  return Number.isSafeInteger(value);
+}
+
 function lengthsOf(checks: readonly Definition[]): { readonly least: number; readonly most: number } {
   let [least, most] = [0, Infinity];
   for (const { check, minimum, maximum, length } of checks) {
@@ -187,8 +210,7 @@ function lengthsOf(checks: readonly Definition[]): { readonly least: number; rea
 
 function numberTest(checks: readonly Definition[]): Test {
   const bounds = checks.filter(({ check, format }) => check !== 'number_format' || format !== 'safeint').map(boundTest);
-  const hasType: Test =
-    bounds.length < checks.length ? (value) => Number.isSafeInteger(value) : (value) => Number.isFinite(value);
+  const hasType: Test = bounds.length < checks.length ? isInteger : (value) => Number.isFinite(value);
   return bounds.length === 0 ? hasType : (value) => hasType(value) && bounds.every((test) => test(value as number));
 }
 
