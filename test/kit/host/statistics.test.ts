@@ -255,6 +255,7 @@ describe('the file with the report of a service', () => {
       memberCount: 1,
       stateLength: roughLength({ text: 'xx' }),
       timers: 1,
+      failedTimers: [{ name: 'fail', code: 'HANDLER_FAILED', count: 1, lastMs: 1200 }],
       handlers: [
         {
           kind: 'command',
