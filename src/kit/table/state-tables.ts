@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
 import { emptyCopy, fillCopy, TABLE } from '../encoding/mod.ts';
-import type { Page } from './page.ts';
+import { Page } from './page.ts';
 import type { Shape } from './row-codec.ts';
 import { isRow } from './row-schema.ts';
 import { type IndexSpec, TableStore } from './store.ts';
@@ -23,6 +23,20 @@ export interface StoredTable {
 /** Returns undefined unless the value is a table. */
 export function storeOf(value: unknown): TableStore | undefined {
   return typeof value === 'object' && value !== null ? (value as { [TABLE]?: TableStore })[TABLE] : undefined;
+}
+
+/** A service may import another installation of the package, whose tables lack the methods that this one has added. */
+function adopted(store: TableStore): TableStore {
+  if (store.constructor !== TableStore) {
+    const indexes = store.indexes.map((index) => {
+      const held: Page[] = [];
+      index.tree.hold(held);
+      const pages = held.map(({ bytes }) => new Page(bytes.slice()));
+      return { ...index, tree: Tree.load(pages.values(), store.size) };
+    });
+    return new TableStore(store.field, store.schema, indexes, store.codec.shapes, store.hash);
+  }
+  return store;
 }
 
 export function tablesIn(state: unknown): Tables {
@@ -55,12 +69,12 @@ export function copyState(state: unknown): unknown {
   const rest = mapTables(state, () => null, tables) as object;
   const copy = emptyCopy(rest);
   fillCopy(copy, rest, 1);
-  return mapTables(copy, (store, field) => viewOf(store.copyAs(field, store.schema)), tables);
+  return mapTables(copy, (store, field) => viewOf(adopted(store).copyAs(field, store.schema)), tables);
 }
 
 /** Prepares a state for a step of a migration: its tables can be changed, and accept rows of any schema. */
 export function withOpenTables(state: unknown): unknown {
-  return mapTables(state, (store, field) => viewOf(store.copyAs(field, undefined)));
+  return mapTables(state, (store, field) => viewOf(adopted(store).copyAs(field, undefined)));
 }
 
 /**
@@ -76,7 +90,8 @@ export function withDeclaredTables(
   hidden: readonly string[] = [],
 ): unknown {
   const declared = tablesIn(initial);
-  return mapTables(state, (store, field) => {
+  return mapTables(state, (given, field) => {
+    const store = adopted(given);
     const { schema, indexes } = declared.get(field) ?? { schema: undefined, indexes: store.indexes };
     try {
       const copy = store.copyAs(field, schema, indexes);
