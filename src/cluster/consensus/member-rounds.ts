@@ -287,9 +287,15 @@ export class MemberRounds {
     return nowNs - this.#timeOfLastElectionNs < EAGER_FOR_NS;
   }
 
+  /** A client that connects needs the slow tick twice: when the driver announces its image, and for its request. */
+  #hasNewClient(): boolean {
+    return this.#p.clients.sessions.areWaiting || this.#p.liveness.invokeAeron() > 0;
+  }
+
   /** Handles an error of the slow tick here, so that the rest of the duty cycle still runs. */
   #slowTickWork(nowNs: number): number {
-    if (nowNs - this.#slowTickDeadlineNs < 0) {
+    const remainingNs = this.#slowTickDeadlineNs - nowNs;
+    if (remainingNs > 0 && !(remainingNs > EAGER_TICK_INTERVAL_NS && this.#hasNewClient())) {
       return 0;
     }
     if (this.#p.core.isInElection) {

@@ -51,11 +51,14 @@ describe('A client of a service', () => {
   it('is served by a cluster at rest after a few exchanges of messages', async () => {
     const service = new SimulatedService(counter, { seed: 3, memberCount: 1, idleNs: 1_000_000 });
     await service.connect();
-    await service.world.settleUntil(() => false, 2e9);
-    const beforeNs = service.world.now;
-    await service.connect();
-    const tookMs = (service.world.now - beforeNs) / 1e6;
-    assert(tookMs < 12, `${tookMs} ms`);
+    // Each client meets the member's periodic work in another phase.
+    for (let i = 0; i < 4; i++) {
+      await service.world.settleUntil(() => false, 2e9 + i * 3e6);
+      const beforeNs = service.world.now;
+      await service.connect();
+      const tookMs = (service.world.now - beforeNs) / 1e6;
+      assert(tookMs < 12, `${tookMs} ms`);
+    }
   });
 
   it('is told the limit, the option and what to do when the cluster has too many clients', async () => {
