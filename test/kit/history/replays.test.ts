@@ -83,8 +83,8 @@ describe('replays of the log of a member', () => {
     await step(client.join({ name: 'ada', password: 'secret' }));
     await step(give(5));
     await step(member.takeSnapshot());
-    // As from a gateway, so that all three share a message.
-    await step(give(20), client.coins('ada', { isUnordered: true } as object), give(1));
+    // The last one does not wait for the query, so that all three share a message.
+    await step(give(20), client.coins('ada'), client.give({ name: 'ada', coins: 1 }, { isUnordered: true } as object));
     await step(member.takeSnapshot());
     await step(give(1, 'eve'), client.fail(), client.later('ada'));
     await step(client.note('x'.repeat(300)));
