@@ -2,8 +2,12 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, describe, it } from 'node:test';
 import { AERON_VERSIONS, type AeronVersion } from '../../scripts/java.ts';
+import { RecordingState } from '../../src/archive/codecs/mod.ts';
 import { SourceLocation } from '../../src/archive/mod.ts';
+import { Catalog } from '../../src/archive/server/mod.ts';
+import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { ChannelUri } from '../../src/protocol/mod.ts';
+import { newRecording } from '../archive/server/recorded.ts';
 import {
   connect,
   expectMessages,
@@ -127,6 +131,37 @@ describe('an archive directory that Java and TypeScript use in turn', () => {
       assert.deepEqual(linesOf(ours.output), linesOf(theirs.output), words.join(' '));
     }
   };
+
+  it('has all its recordings after TypeScript has compacted its catalog', { timeout: LIVE_MS }, async () => {
+    let made!: Made;
+    const directory = await visit('typescript', undefined, CURRENT, async (archive) => {
+      await archive.purgeRecording((await record(archive, streamId(), 1)).recordingId);
+      made = await make(archive);
+    });
+    const tool = { platform: nativePlatform(), archiveDir: directory };
+    const aged = Catalog.openForTool({ ...tool, isWritable: true });
+    // With the one above and the one below, these are enough for a compaction.
+    for (let i = 0; i < 998; i++) {
+      aged.changeState(aged.addNewRecording({ ...newRecording(0), stopPosition: 0 }), RecordingState.DELETED);
+    }
+    aged.close();
+    await visit('typescript', directory, CURRENT, async (archive) => {
+      await archive.purgeRecording((await record(archive, streamId(), 1)).recordingId);
+      await extend(archive, made);
+      await check(archive, made);
+    });
+    const compacted = Catalog.openForTool(tool);
+    assert.equal(
+      compacted.forEach(() => {}),
+      4,
+    );
+    compacted.close();
+    await compareTools(directory);
+    await visit('java', directory, CURRENT, async (archive) => {
+      await check(archive, made);
+      assert.equal((await record(archive, streamId(), 1)).recordingId, 1003);
+    });
+  });
 
   for (const [first, second] of [
     ['java', 'typescript'],

@@ -297,6 +297,7 @@ class Launch {
     });
     this.undos.push(() => catalog.close());
     this.finishPurges(archiveDir, catalog);
+    catalog.compactIfDue(errorHandler);
     return catalog;
   }
 

@@ -89,6 +89,7 @@ export class RecordingAdministration {
     catalog.changeState(recordingId, RecordingState.DELETED);
     const names = listAllSegments(platform.files, archiveDir, recordingId);
     this.deletions.answer(correlationId, recordingId, names, session);
+    catalog.compactIfDue(this.context.errorHandler);
   }
 
   private summaryOf(recordingId: number): RecordingSummary {

@@ -174,6 +174,23 @@ export class CatalogFile {
     this.change([{ offset: SUM_OFFSET, after: bytesOfInt32(sum) }], true);
   }
 
+  /** Whether the first bytes of the file equal the image. A tool may have changed them while the archive runs. @throws PlatformError */
+  isAsLoaded(usedLength: number): boolean {
+    this.finishReplacing();
+    const { u8 } = this.image;
+    const part = new Uint8Array(MIN_IMAGE_LENGTH);
+    for (let offset = 0; offset < usedLength; offset += part.length) {
+      const length = Math.min(part.length, usedLength - offset);
+      this.file.read(part, 0, length, offset);
+      for (let i = 0; i < length; i++) {
+        if (part[i] !== u8[offset + i]) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
   /** Extends the file to `length` bytes. @throws PlatformError */
   grow(length: number): void {
     this.finishReplacing();
@@ -189,6 +206,10 @@ export class CatalogFile {
    * @throws PlatformError
    */
   replaceAll(content: AtomicBuffer, usedLength: number): void {
+    // After a crash, a change that the journal still lists could fit another entry of the new file.
+    this.writeRanges([]);
+    this.syncAll(true);
+    this.journal?.clear();
     if (content.getInt32(SUM_OFFSET) !== 0) {
       putSum(content.u8.subarray(0, usedLength));
     }
@@ -196,8 +217,6 @@ export class CatalogFile {
     this.isReplacing = true;
     this.image = content;
     this.loaded = Math.min(this.length, content.capacity);
-    this.unwritten = [];
-    this.unsynced = [];
     this.finishReplacing();
   }
 
@@ -234,7 +253,6 @@ export class CatalogFile {
       const old = this.file;
       this.file = files.open(this.path, 'r+');
       old.close();
-      this.journal?.write([]);
       this.isReplacing = false;
     }
   }
@@ -276,10 +294,10 @@ export class CatalogFile {
    * Syncs the latest changes. After a failed sync they count as unwritten, since a later sync may succeed although
    * their data is lost.
    */
-  private syncAll(): void {
+  private syncAll(isForced: boolean = false): void {
     const { unsynced } = this;
     this.unsynced = [];
-    if (this.options.syncLevel === 0 || unsynced.length === 0) {
+    if (!isForced && (this.options.syncLevel === 0 || unsynced.length === 0)) {
       return;
     }
     try {

@@ -67,10 +67,11 @@ export class CatalogIndex {
     return low;
   }
 
-  /** Adds `bytes` to the offsets of all recordings after this one. */
-  shiftAfter(recordingId: number, bytes: number): void {
-    for (let i = this.firstFrom(recordingId + 1); i < this.offsets.length; i++) {
-      this.offsets[i]! += bytes;
+  /** Sets the offset of a recording, if it is in the index. */
+  move(recordingId: number, offset: number): void {
+    const at = this.find(recordingId);
+    if (at >= 0) {
+      this.offsets[at] = offset;
     }
   }
 

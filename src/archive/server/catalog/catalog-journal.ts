@@ -127,6 +127,14 @@ export class CatalogJournal {
     this.last = { offset: place, end: place + record.capacity, sequence, changes: [...changes] };
   }
 
+  /** Records that nothing remains to be done, and syncs that at any sync level. @throws PlatformError */
+  clear(): void {
+    this.write([]);
+    if (!this.isSynced) {
+      this.file.sync(true);
+    }
+  }
+
   close(): void {
     this.file.close();
   }

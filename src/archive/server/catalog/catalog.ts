@@ -5,12 +5,13 @@ import {
   type Checksum,
   crc32,
   crc32c,
+  type ErrorHandler,
   messageOf,
   NULL_POSITION,
 } from '../../../agrona/internal.ts';
 import type { ArchiveEventLog } from '../../../events/mod.ts';
 import type { Platform } from '../../../platform/mod.ts';
-import type { RecordingState } from '../../codecs/mod.ts';
+import { RecordingState } from '../../codecs/mod.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
 import { indexSegments, removeAllSums } from '../segments/segment-files.ts';
 import { type WireInteger, writeInteger } from '../wire-integer.ts';
@@ -45,6 +46,7 @@ import { CatalogIndex } from './catalog-index.ts';
 import { type RecoveryOptions, recoverRecording, reportLostCatalog } from './recover-recording.ts';
 
 const NULL_RECORDING_ID = -1;
+const PURGES_PER_COMPACTION = 1000;
 export const MIN_CATALOG_CAPACITY = CATALOG_HEADER_LENGTH;
 export const MAX_CATALOG_CAPACITY = 0x7fff_ffff;
 export const DEFAULT_CATALOG_CAPACITY = 1024 * 1024;
@@ -85,8 +87,8 @@ export interface CatalogToolOptions {
  *     +--------+-----------------------+----------------+- - - -+----------------
  *     0        32                      32 + multiples of 64
  *
- * Ids ascend and are never reused. Entries that are not VALID stay in the file, but cannot be found by id, until the
- * archive tool compacts the file. Each change is applied as a whole or not at all (see `catalog-file.ts`).
+ * Ids ascend and are never reused. Entries that are not VALID cannot be found by id. DELETED ones stay in the file until
+ * `compactIfDue` drops them, and INVALID ones until the archive tool does. Each change is applied as a whole or not at all (see `catalog-file.ts`).
  *
  * When an archive opens its catalog, recordings without a stop position get one from their segment files. A recording
  * that cannot be recovered is refused: `hasRecording` returns false, `refusalOf` returns the reason, and its files are
@@ -106,6 +108,8 @@ export class Catalog {
   private readonly firstOffset: number;
   private nextId: number;
   private nextOffset: number;
+  /** The number of entries that have become DELETED since the last compaction. */
+  private purgeCount: number = 0;
   private closed = false;
   readonly alignment: number;
 
@@ -392,19 +396,27 @@ export class Catalog {
     if (this.nextOffset + shift > this.capacity) {
       this.grow(shift);
     }
-    const { image } = this.file;
-    const content = AtomicBuffer.allocate(Math.max(image.capacity, this.nextOffset + shift));
-    content.putBytes(0, image, 0, offset);
-    content.putBytes(offset, frame, 0, frame.length);
-    const rest = offset + frameLength;
-    content.putBytes(offset + frame.length, image, rest, this.nextOffset - rest);
+    this.rewrite((each) => (each.offset === offset ? frame : bytesOf(each)));
+  }
+
+  /**
+   * Drops the entries of purged recordings when there are many, and more than valid ones, so that the cost per purge is constant.
+   * @param onError gets an error of the disk. Nothing is lost, and the next attempt waits for as many purges again.
+   */
+  compactIfDue(onError: ErrorHandler): void {
+    if (this.purgeCount < Math.max(PURGES_PER_COMPACTION, this.index.size)) {
+      return;
+    }
+    this.purgeCount = 0;
     try {
-      this.file.replaceAll(content, this.nextOffset + shift);
-    } finally {
-      if (this.file.image === content) {
-        this.nextOffset += shift;
-        this.index.shiftAfter(recordingId, shift);
+      if (this.file.isAsLoaded(this.nextOffset)) {
+        // A start needs the entry to delete files that a purge has left, and old catalogs need the last one for the next id.
+        const segments = indexSegments(this.platform.files, this.archiveDir);
+        const isNeeded = (recordingId: number): boolean => segments.has(recordingId) || recordingId === this.nextId - 1;
+        this.rewrite((entry) => (entry.isDeleted && !isNeeded(entry.recordingId) ? undefined : bytesOf(entry)));
       }
+    } catch (error) {
+      onError(error);
     }
   }
 
@@ -417,6 +429,7 @@ export class Catalog {
     if (offset === undefined) {
       return false;
     }
+    this.purgeCount += state === RecordingState.DELETED ? 1 : 0;
     this.putState(offset, state);
     return true;
   }
@@ -520,6 +533,7 @@ export class Catalog {
       if (entry.isValid) {
         this.index.add(lastId, this.nextOffset);
       }
+      this.purgeCount += entry.isDeleted ? 1 : 0;
       this.nextOffset += entry.frameLength;
     }
     if (this.nextId > lastId) {
@@ -547,6 +561,36 @@ export class Catalog {
         this.index.remove(recordingId);
         this.refusals.set(recordingId, messageOf(error));
         options.errorHandler(error);
+      }
+    }
+  }
+
+  /** Replaces the file by one with other bytes for each entry, or none. @throws PlatformError */
+  private rewrite(frameOf: (entry: CatalogEntry) => Uint8Array | undefined): void {
+    const frames: Array<{ readonly recordingId: number; readonly offset: number; readonly bytes: Uint8Array }> = [];
+    let length = this.firstOffset;
+    this.forEach((entry) => {
+      const bytes = frameOf(entry);
+      if (bytes !== undefined) {
+        frames.push({ recordingId: entry.recordingId, offset: length, bytes });
+        length += bytes.length;
+      }
+    });
+    const { image } = this.file;
+    const content = AtomicBuffer.allocate(length);
+    content.putBytes(0, image, 0, this.firstOffset);
+    for (const { offset, bytes } of frames) {
+      content.u8.set(bytes, offset);
+    }
+    try {
+      this.file.replaceAll(content, length);
+    } finally {
+      if (this.file.image === content) {
+        image.release();
+        this.nextOffset = length;
+        for (const { recordingId, offset } of frames) {
+          this.index.move(recordingId, offset);
+        }
       }
     }
   }
@@ -590,6 +634,10 @@ export class Catalog {
     this.eventLog?.log('CATALOG_RESIZE', { oldCatalogLength: this.capacity, newCatalogLength: capacity });
     this.file.grow(capacity);
   }
+}
+
+function bytesOf({ buffer, offset, frameLength }: CatalogEntry): Uint8Array {
+  return buffer.u8.subarray(offset, offset + frameLength);
 }
 
 function opening(file: CatalogFile, body: () => Catalog): Catalog {
