@@ -1,6 +1,6 @@
 import { didYouMean, type OptionTable } from '../agrona/internal.ts';
 import type { Platform } from '../platform/mod.ts';
-import type { Properties } from '../threads/mod.ts';
+import { MEMORY_LIMIT_VARIABLE, type Properties, parseMemoryLimit } from '../threads/mod.ts';
 import type { LaunchSettings } from './launch-settings.ts';
 import { type NodeParts, PARTS } from './node-parts.ts';
 
@@ -14,7 +14,12 @@ const MEMBER_VARIABLES = {
   AERON_RETENTION: 'set aeron.cluster.retention.seconds and aeron.cluster.purge.log',
 };
 /** Variables that are common in production. Checking any others loads the code of all components into this thread. */
-const COMMON_VARIABLES = [...Object.keys(MEMBER_VARIABLES), 'AERON_CREDENTIALS', 'AERON_LOG_FORMAT'];
+const COMMON_VARIABLES = [
+  ...Object.keys(MEMBER_VARIABLES),
+  'AERON_CREDENTIALS',
+  'AERON_LOG_FORMAT',
+  MEMORY_LIMIT_VARIABLE,
+];
 
 /** Options of the components that a member derives from one of its own. */
 const OWN_OPTIONS: Readonly<Record<string, string>> = {
@@ -51,7 +56,11 @@ export function findUnknownNames(what: string, given: object, known: readonly st
 /** Returns a warning for each argument and variable that a launcher of components does not use. */
 export function findIgnoredSettings(parts: NodeParts, settings: LaunchSettings, { environment }: Platform): string[] {
   const variables = Object.entries(MEMBER_VARIABLES).filter(([name]) => parts.consensusModule && environment.get(name));
+  const limit = environment.get(MEMORY_LIMIT_VARIABLE);
   return [
+    ...(limit && parseMemoryLimit(limit) === undefined
+      ? [`${MEMORY_LIMIT_VARIABLE} = ${limit} is ignored: write a size above 96m, such as 1200m or 2g`]
+      : []),
     ...findUnknownNames('the launch options', parts, PARTS),
     ...findUnknownNames('the launch settings', settings, Object.keys(SETTINGS)),
     ...variables.map(

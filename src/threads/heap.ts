@@ -2,6 +2,7 @@ import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { resourceLimits } from 'node:worker_threads';
+import { BASE_LENGTH, findMemoryLimit } from './memory-limit.ts';
 
 /**
  * The limit of the young generation as far as it is known, in bytes. V8's heap limit includes the young generation, but
@@ -18,10 +19,7 @@ const flaggedLimit =
     1024 *
     1024 || Infinity;
 
-/** The memory of a member without data, besides the heap of its service: code, other threads and term buffers. */
-const BASE_LENGTH = 96 * 1024 * 1024;
-
-/** The limit of a container rarely changes, and finding it takes five files. A member asks twenty times per second. */
+/** The limit of a container rarely changes, and finding it takes several files. A member asks twenty times per second. */
 const USES_OF_LIMIT = 100;
 const known = { limit: 0, uses: 0 };
 
@@ -76,21 +74,18 @@ export const heap = {
 
 function memoryLimit(): number {
   if (known.uses++ % USES_OF_LIMIT === 0) {
-    known.limit = containerLimit() ?? totalmem();
+    known.limit = findMemoryLimit() ?? totalmem();
   }
   return known.limit;
 }
 
-/** Undefined without a limit, or if no member could run within it, which shows that it is not enforced. */
-function containerLimit(): number | undefined {
-  const limit = process.constrainedMemory();
-  return limit > BASE_LENGTH && limit < totalmem() ? limit : undefined;
-}
-
 function availableMemory(): number {
-  const limit = containerLimit();
-  // Node.js has `availableMemory` since 20.13 and 22. `freemem` does not know about containers.
-  const available = process.availableMemory?.() ?? (limit === undefined ? freemem() : 0);
-  // In a container, the files that the system has cached do not count as available, although it gives them up.
-  return Math.max(available, limit === undefined ? 0 : limit - process.memoryUsage.rss());
+  const limit = findMemoryLimit();
+  if (limit === undefined) {
+    // Node.js has `availableMemory` since 20.13 and 22.
+    return process.availableMemory?.() ?? freemem();
+  }
+  // Node.js knows only the innermost limit. It does not count cached files as available, although the system gives them up.
+  const reported = limit === process.constrainedMemory() ? process.availableMemory?.() : undefined;
+  return Math.max(reported ?? 0, limit - process.memoryUsage.rss());
 }

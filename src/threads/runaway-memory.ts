@@ -1,4 +1,5 @@
 import { heap } from './heap.ts';
+import { findMemoryLimit } from './memory-limit.ts';
 
 const MIB = 1024 * 1024;
 
@@ -10,7 +11,7 @@ export const BASE_GROWTH = 512 * MIB;
 
 /** The upper bound of that growth, in bytes: a third of the heap or the container. */
 export function maxGrowth(): number {
-  return Math.max(128 * MIB, Math.min(heap.limit, process.constrainedMemory() || Infinity) / 3);
+  return Math.max(128 * MIB, Math.min(heap.limit, findMemoryLimit() ?? Infinity) / 3);
 }
 
 /**

@@ -22,6 +22,17 @@ describe('launchers of components', () => {
     });
   }
 
+  it('warn of a memory limit that is no size, or lacks its unit', async () => {
+    const warningsAt = (value: string) =>
+      warningsOf({ properties: new Map([['aeron.memory.limit', { value, origin: 'test' }]]) });
+    for (const value of ['2GB', '1200']) {
+      assert.deepEqual(await warningsAt(value), [
+        `AERON_MEMORY_LIMIT = ${value} is ignored: write a size above 96m, such as 1200m or 2g`,
+      ]);
+    }
+    assert.deepEqual(await warningsAt('1200m'), []);
+  });
+
   it('warn of unknown settings only', async () => {
     assert.match((await warningsOf({ monitor: 7421 } as never)).join(), /^'monitor' in the launch settings is ignored/);
     assert.deepEqual(await warningsOf({ timeouts: 'local-network' }), []);

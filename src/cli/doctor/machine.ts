@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { probeSocketBuffers, type SystemSocketBuffers } from '../../driver/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { hasUnixTools } from '../../platform/traits/mod.ts';
+import { findMemoryLimit, MEMORY_LIMIT_VARIABLE } from '../../threads/mod.ts';
 import { packageInfo } from '../package-info.ts';
 
 const CLOCK_SOURCES = '/sys/devices/system/clocksource/clocksource0';
@@ -33,7 +34,6 @@ export interface MachineFacts {
 
 export function readMachine(platform: Platform): MachineFacts {
   const { environment, files, name } = platform;
-  const memoryLimit = process.constrainedMemory();
   const current = readText(platform, `${CLOCK_SOURCES}/current_clocksource`);
   const available = readText(platform, `${CLOCK_SOURCES}/available_clocksource`);
   const [first, last] = (readText(platform, `${IP_SETTINGS}/ip_local_port_range`) ?? '').split(/\s+/).map(Number);
@@ -45,7 +45,7 @@ export function readMachine(platform: Platform): MachineFacts {
       environment.get('KUBERNETES_SERVICE_HOST') !== undefined ||
       ['/.dockerenv', '/run/.containerenv'].some((path) => files.exists(path)),
     cores: Math.min(availableParallelism(), coresOfQuota(platform)),
-    memoryLimit: memoryLimit > 0 && memoryLimit < totalmem() ? memoryLimit : undefined,
+    memoryLimit: findMemoryLimit(environment.get(MEMORY_LIMIT_VARIABLE) ?? '', (path) => readText(platform, path), 0),
     maxOpenFiles:
       (hasUnixTools() && Number(execFileSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' }))) || Infinity,
     clockReadNs: measureClock(platform),
