@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 
 /*
@@ -17,15 +17,14 @@ const modules = readdirSync(new URL('src', import.meta.url), { recursive: true }
   .filter((file) => basename(file) === 'internal.ts')
   .map((file) => withSlashes(dirname(file)));
 
-/** Returns the licences of the packages that a file contains, as a comment: who copies the file has to copy them too. */
+/** Returns the licences and notices of the packages that a file contains, as a comment: who copies the file has to copy them too. */
 export function licencesOf({ moduleIds }) {
   const folders = new Set(moduleIds.map((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(withSlashes(id))?.[0]));
   folders.delete(undefined);
   // Packages of one project repeat a licence, and append notices to it.
   const packagesByText = new Map();
-  for (const { title, text } of [...folders].map(licenceOf)) {
-    for (const part of text
-      .split(/(?<=END OF TERMS AND CONDITIONS)/)
+  for (const { title, text, notice } of [...folders].map(licenceOf)) {
+    for (const part of [...text.split(/(?<=END OF TERMS AND CONDITIONS)/), notice]
       .map((each) => each.trim())
       .filter(Boolean)) {
       packagesByText.set(part, [...(packagesByText.get(part) ?? []), title]);
@@ -43,7 +42,8 @@ function licenceOf(folder) {
   if (file === undefined) {
     throw new Error(`${folder} has no licence, and would be a part of the package`);
   }
-  return { title: `${name} ${version}`, text: readFileSync(join(folder, file), 'utf8') };
+  const notice = existsSync(join(folder, 'NOTICE')) ? readFileSync(join(folder, 'NOTICE'), 'utf8') : '';
+  return { title: `${name} ${version}`, text: readFileSync(join(folder, file), 'utf8'), notice };
 }
 
 /** Names the file of a module after the module, and not after its `internal.ts`. */

@@ -92,6 +92,13 @@ describe('the package in an empty project', () => {
     }
   });
 
+  it('contains the licence and the notice of the Math of releases', () => {
+    const math = readFileSync(join(dist, 'portable-math.cjs'), 'utf8');
+    const notice = readFileSync(join(ROOT, 'node_modules/@stdlib/math-base-special-acos/NOTICE'), 'utf8').trim();
+    assert(math.includes('Apache License'));
+    assert(math.includes(`\n\n${notice}\n*/`));
+  });
+
   it('contains code of other packages nowhere else', () => {
     const foreign = readdirSync(dist)
       .filter((name) => name.endsWith('.map'))
