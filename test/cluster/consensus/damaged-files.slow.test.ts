@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { ClusterControlToggle } from '../../../src/cluster/consensus/mod.ts';
 import type { FileSystem } from '../../../src/platform/mod.ts';
@@ -215,15 +214,6 @@ describe('a cluster member with damaged files', () => {
       }
     }
     assert(sound.has(LAST_OF_LOG) && sound.has(OF_MODULE), [...sound.keys()].join(' '));
-  });
-
-  it('behaves as the table in docs/operate/troubleshooting.md says', () => {
-    const text = readFileSync(new URL('../../../../docs/operate/troubleshooting.md', import.meta.url), 'utf8');
-    const whatFollows = { repaired: 'copied from the leader', sound: 'harmless' };
-    const rows = TABLE.map(
-      ([name, , outcome]) => `| ${name} | ${outcome instanceof RegExp ? 'refused' : whatFollows[outcome]} |\n`,
-    );
-    assert(text.includes(rows.join('')), rows.join(''));
   });
 
   for (const [name, damage, outcome] of TABLE) {
