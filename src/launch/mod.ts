@@ -15,9 +15,6 @@
  * several loops, each in its own thread. A loop runs in the launching thread (`loop/`) if its options cannot be sent to
  * another thread, such as a service that is an object, or if the caller drives it (`threadingMode` INVOKER).
  *
- * `determinism/` runs a service on the files of a member, to check that it is deterministic. `copy/` keeps a copy of a service in a
- * thread, beside the running member.
- *
  * `serveMember` (`member/`) and `connectCluster` (`connection/`) add production defaults. The kit uses the same code.
  *
  * Importing this module makes the native platform the default. The import works on every system; on those without a
