@@ -119,10 +119,23 @@ describe('the thread of a driver', () => {
     return driver.network.lastWaitNs / MS;
   }
   const never = () => Number.POSITIVE_INFINITY;
+  /** For this long after a response of the driver, its clients poll for the next one. */
+  const SETTLING_NS = 20 * MS;
+
+  it('wakes every millisecond until its clients have had time to act on a response', () => {
+    const driver = new SteppedDriver();
+    driver.subscribe(INCOMING);
+    const sleeps = () => [sleepMs(driver), sleepMs(driver, 1, never)];
+    assert.deepEqual(driver.around(SETTLING_NS - 1, sleeps), [
+      [1, 1],
+      [25, 25],
+    ]);
+  });
 
   it('sleeps for 25 ms without streams, but not beyond the deadline of its clients or while a name is looked up', () => {
     const driver = new SteppedDriver();
     driver.subscribe(INCOMING);
+    driver.pass(SETTLING_NS);
     assert.deepEqual(
       [sleepMs(driver), sleepMs(driver, 1), sleepMs(driver, 1, () => driver.nowNs + 7 * MS)],
       [25, 4, 7],
@@ -136,6 +149,7 @@ describe('the thread of a driver', () => {
     it(`sleeps for long with a stream on ${channel} only when it runs all clients itself`, () => {
       const driver = new SteppedDriver();
       assert(channel === INCOMING ? driver.accept() : driver.publish(channel));
+      driver.pass(SETTLING_NS);
       assert.deepEqual([sleepMs(driver), sleepMs(driver, 1, never)], [1, 25]);
     });
   }
@@ -144,9 +158,11 @@ describe('the thread of a driver', () => {
     const driver = new SteppedDriver();
     driver.connect().offer(64);
     driver.subscribe(INCOMING);
+    driver.receiveAt(1, setup(0));
+    driver.pass(SETTLING_NS);
+    const connectedMs = sleepMs(driver, 1, never);
     const sleeps = (
       [
-        [1, setup(0)],
         [1, heartbeat(64)],
         [1, data(0, 64)],
         [0, nak(0, 64)],
@@ -156,13 +172,14 @@ describe('the thread of a driver', () => {
       return sleepMs(driver, 1, never);
     });
     driver.pass(11 * MS);
-    assert.deepEqual([...sleeps, sleepMs(driver, 1, never)], [25, 1, 25, 1, 25]);
+    assert.deepEqual([connectedMs, ...sleeps, sleepMs(driver, 1, never)], [25, 1, 25, 1, 25]);
   });
 
   it('follows the arguments of its idle strategy, unless it runs all clients itself', () => {
     const driver = new SteppedDriver({ sharedIdleStrategyInitArgs: '1-1-1us-500us' });
     assert.deepEqual(sleepMs(driver), 0.5);
     driver.subscribe(IPC);
+    driver.pass(SETTLING_NS);
     assert.deepEqual([sleepMs(driver), sleepMs(driver, 1, never)], [0.5, 25]);
   });
 
