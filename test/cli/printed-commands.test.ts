@@ -12,6 +12,7 @@ const COMPLETED_LATER = 'kit/host/machine/effect-requests.ts: effects resume';
 function commandsIn(source: string): string[] {
   const text = source
     .replace(/^\s*(\/\/|\/?\*).*$/gm, '')
+    .replace(/ \/[^/\n]+\/\.exec\(/g, '')
     .replace(/['"`] \+\n\s*['"`]/g, '')
     .replace(/\$\{[^{}]*\}|<[\w -]+>/g, '_')
     .replaceAll("'_'", '_');
