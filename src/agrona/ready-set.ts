@@ -106,7 +106,7 @@ export class ReadySet<T> {
   }
 
   /** Like `ready`, after waking those whose deadline has come, unless that is deferred. */
-  readyAt(nowNs: number, defersPeriodicWork: boolean): readonly ReadyEntry<T>[] {
+  readyAt(nowNs: number, defersPeriodicWork: boolean = false): readonly ReadyEntry<T>[] {
     if (!defersPeriodicWork && nowNs >= this.sweepDeadlineNs) {
       this.sweep(nowNs);
     }
