@@ -26,7 +26,7 @@ const withoutDescriptions: Plugin = {
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
  * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control, extensions,
  * `retention` and `snapshotOnStop`. Nor does the playground run effects, imports or history tools, follow tables, or switch to a
- * second version. Its services have no thread of their own, and the kit's offers are not watched.
+ * second version. Its services have neither Zod nor a thread of their own, and the kit's offers are not watched.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'security/sealed-socket.ts': ['SealedSocket'],
@@ -77,6 +77,8 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'leader/heap-watch.ts': ['HeapWatch'],
   'leader/expiry.ts': ['Expiry'],
   'switch/state-shape.ts': ['withoutUnusedFields'],
+  'table/zod-tests.ts': ['FieldTests', 'fieldTestsOf'],
+  'table/zod-shortcut.ts': ['ZodShortcut'],
 };
 
 const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, names]) => ({
