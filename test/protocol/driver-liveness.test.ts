@@ -225,13 +225,19 @@ describe('the stand-in for a busy thread', () => {
     assert.deepEqual(batch.source(0), sender.localAddress);
   });
 
-  it('looks every 50 ms until it is ended', (test) => {
+  it('looks every 100 ms while the thread beats, and every 50 ms while it is busy, until it is ended', (test) => {
     const { notes, standIn } = busyThread();
     const rests: number[] = [];
-    test.mock.method(notes, 'rest', (durationMs: number) => rests.push(durationMs) < 3);
+    const beatsDuring = [true, true, false, false, true, true];
+    test.mock.method(notes, 'rest', (durationMs: number) => {
+      if (beatsDuring[rests.length]) {
+        notes.beat();
+      }
+      return rests.push(durationMs) < beatsDuring.length;
+    });
     const look = test.mock.method(standIn, 'look');
     standIn.run();
-    assert.deepEqual([rests, look.mock.callCount()], [[50, 50, 50], 2]);
+    assert.deepEqual([rests, look.mock.callCount()], [[100, 100, 100, 50, 50, 100], 5]);
   });
 
   it('shows clients that the driver is alive, unless it has not begun or has ended', () => {
