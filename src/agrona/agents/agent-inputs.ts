@@ -17,7 +17,7 @@ export class AgentInputs {
   /** Set by the agent in a duty cycle whose work leads to no further work, apart from frames that it has not read yet. */
   isFinished: boolean = false;
   /** Whether the agent should only handle its input in this duty cycle. The loop runs it for its periodic work after the reply. */
-  defersPeriodicWork: boolean = false;
+  defersPeriodicWork?: boolean = false;
   private readonly readings: Map<Input, Reading> = new Map();
   private readonly readySet: ReadySet<Reading> = new ReadySet({ readsData: true });
 
@@ -49,7 +49,7 @@ export class AgentInputs {
   }
 
   /** An agent with unfinished work defers nothing, because its periodic work may be what it waits for. */
-  beginCycle(isForInput: boolean): void {
+  beginCycle(isForInput: boolean = false): void {
     this.readySet.hasWoken = false;
     this.defersPeriodicWork = isForInput && this.isFinished;
     this.isFinished = false;
@@ -71,7 +71,7 @@ export class AgentInputs {
       } else if (item.input.hasFrame) {
         // Some streams are only read by the periodic work.
         this.isFinished &&= !this.defersPeriodicWork;
-        hasMore ||= this.defersPeriodicWork;
+        hasMore ||= this.defersPeriodicWork === true;
         const { position } = item.input;
         hasMore ||= workCount > 0 || position !== item.lastPosition;
         item.lastPosition = position;

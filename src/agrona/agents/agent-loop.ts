@@ -22,7 +22,7 @@ export interface LoopDriver {
   /** Whether it has nothing to do until a datagram arrives or a deadline comes. */
   readonly isDrained: boolean;
   /** See `AgentInputs.defersPeriodicWork`. */
-  deferPeriodicWork(defers: boolean): void;
+  deferPeriodicWork?(defers: boolean): void;
   /** Whether hints announce all news for its clients: they all run in this thread, and no resource or limit has just changed. */
   hintsAll(localClientCount: number): boolean;
 }
@@ -195,7 +195,7 @@ export class AgentLoop {
       return;
     }
     this.#isClosed = true;
-    this.#driver?.deferPeriodicWork(false);
+    this.#driver?.deferPeriodicWork?.(false);
     this.#driver = undefined;
     this.#firstTurn = 'all';
     for (let member = this.#members.at(-1); member !== undefined; member = this.#members.at(-1)) {
@@ -219,7 +219,7 @@ export class AgentLoop {
   /** Runs the first agent, which is the driver if there is one. */
   #receive(turn: Turn): number {
     const first = this.#members[0];
-    this.#driver?.deferPeriodicWork(turn === 'input');
+    this.#driver?.deferPeriodicWork?.(turn === 'input');
     const workCount = first === undefined ? 0 : this.#invoke(first);
     if (first !== undefined && turn === 'due') {
       first.polledNs = this.#driver?.nowNs ?? 0;

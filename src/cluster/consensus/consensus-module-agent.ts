@@ -77,7 +77,7 @@ export class ConsensusModuleAgent implements DispatchedAgent, ConnectionListener
       if (this.#starting !== undefined) {
         return this.#startWork();
       }
-      const workCount = this.#member!.rounds.work(nowNs, this.inputs.defersPeriodicWork);
+      const workCount = this.#member!.rounds.work(nowNs, this.inputs.defersPeriodicWork === true);
       if (!this.inputs.defersPeriodicWork) {
         this.#overload.poll(nowNs);
       }

@@ -221,7 +221,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
 
   private doServiceWork(nowNs: number): number {
     let workCount = 0;
-    if (this.checkForClockTick(nowNs, this.inputs.defersPeriodicWork)) {
+    if (this.checkForClockTick(nowNs, this.inputs.defersPeriodicWork === true)) {
       workCount += this.pollConsensusModule();
       this.comparison?.poll(nowNs);
       this.handlerTimes?.tick();
