@@ -180,7 +180,7 @@ export class MemberRounds {
     try {
       return archive.pollForRecordingSignals();
     } catch (error) {
-      if (error instanceof ArchiveError && copier.isKnown(error)) {
+      if (error instanceof ArchiveError && (copier.isKnown(error) || logSide.log.lists.isAboutSearch(error))) {
         failures.report(error);
       } else if (!(error instanceof ArchiveError && peers.catchups.onError(error))) {
         throw error;

@@ -16,4 +16,8 @@ describe('every acknowledged call survives', () => {
   it('a flipped bit that leaves identity.json valid JSON', async () => {
     await passes(operatorSuite, 186);
   });
+
+  it('an unreadable log without a leader, which its member reads again only after a pause', async () => {
+    await passes(operatorSuite, 7160016, 'fault: flipped entry', 'reported: REPLAY_FAILED');
+  });
 });

@@ -13,6 +13,8 @@ export interface ReplayRequest {
   readonly length?: number;
   readonly channel: string;
   readonly streamId: number;
+  /** Gets the correlation id of the request, which the archive repeats in later errors about this replay. */
+  readonly onRequest?: ((correlationId: number) => void) | undefined;
 }
 
 /** The clients and options for reading a recording. */
@@ -35,7 +37,9 @@ export class LocalReplay {
   *start(aeron: Aeron, request: ReplayRequest): Procedure<Image> {
     const { recordingId, position, length, channel, streamId } = request;
     const params = length === undefined ? { position } : { position, length };
-    const sessionId = sessionIdOfReplay(yield* this.#archive.startReplay(recordingId, channel, streamId, params));
+    const starting = this.#archive.startReplay(recordingId, channel, streamId, params);
+    request.onRequest?.(this.#archive.lastCorrelationId);
+    const sessionId = sessionIdOfReplay(yield* starting);
     const subscription = yield* Adding.subscription(
       aeron,
       ChannelUri.addSessionId(channel, sessionId),
@@ -76,6 +80,7 @@ export function* readRecording(
   from: number,
   to: number,
   onFragment: FragmentHandler,
+  onRequest?: ReplayRequest['onRequest'],
 ): Procedure<void> {
   if (from === to) {
     return;
@@ -83,7 +88,14 @@ export function* readRecording(
   const { replayChannel: channel, replayStreamId: streamId } = context;
   const replay = new LocalReplay(archive);
   try {
-    const image = yield* replay.start(aeron, { recordingId, position: from, length: to - from, channel, streamId });
+    const image = yield* replay.start(aeron, {
+      recordingId,
+      position: from,
+      length: to - from,
+      channel,
+      streamId,
+      onRequest,
+    });
     while (image.position < to) {
       if (image.poll(onFragment, BATCH) === 0 && image.isClosed) {
         throw new ClusterError(

@@ -1,9 +1,10 @@
 import type { Procedure } from '../../../agrona/internal.ts';
+import type { ArchiveError } from '../../../archive/client/mod.ts';
 import { ControlledFragmentAction, type FragmentHandler, type Image } from '../../../client/internal.ts';
 import { MemberListDecoder } from '../../codecs/mod.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { MemberList } from '../core/member-list.ts';
-import { type ReadingParts, readRecording } from './log-replay.ts';
+import { type ReadingParts, type ReplayRequest, readRecording } from './log-replay.ts';
 import { readMemberList } from './member-list-entry.ts';
 import { messageReader } from './message-reader.ts';
 import { voidIfRestored } from './void-list.ts';
@@ -17,6 +18,7 @@ export class MemberListSearch {
   position = 0;
   readonly #p: ReadingParts & { readonly step: (event: ConsensusEvent) => void };
   #lastRead: { readonly range: string; readonly lists: readonly MemberList[] } | undefined;
+  #searchRequestId: number | undefined;
 
   constructor(parts: ReadingParts & { readonly step: (event: ConsensusEvent) => void }) {
     this.#p = parts;
@@ -45,13 +47,26 @@ export class MemberListSearch {
    */
   *searchTo(recordingId: number, appliedPosition: number, end: number): Procedure<void> {
     this.position = Math.min(Math.max(this.position, appliedPosition), end);
-    this.#found(yield* this.read(recordingId, this.position, end), end);
+    const onRequest = (correlationId: number): void => {
+      this.#searchRequestId = correlationId;
+    };
+    this.#found(yield* this.read(recordingId, this.position, end, onRequest), end);
+  }
+
+  /** Whether an error of the archive concerns the last `searchTo`, which fails by itself when its replay ends. */
+  isAboutSearch({ correlationId }: ArchiveError): boolean {
+    return correlationId === this.#searchRequestId;
   }
 
   /** Reads a part of a recording, and returns its lists. @throws as `searchTo` does */
-  *read(recordingId: number, from: number, to: number): Procedure<readonly MemberList[]> {
+  *read(
+    recordingId: number,
+    from: number,
+    to: number,
+    onRequest?: ReplayRequest['onRequest'],
+  ): Procedure<readonly MemberList[]> {
     const lists: MemberList[] = [];
-    yield* readRecording(this.#p, recordingId, from, to, collectorOf(lists));
+    yield* readRecording(this.#p, recordingId, from, to, collectorOf(lists), onRequest);
     this.#lastRead = { range: [recordingId, from, to].join(), lists };
     return lists;
   }
