@@ -8,6 +8,10 @@ export function checksum(value, start = 0) {
   if (typeof value === 'number' && Object.is(value, value | 0)) {
     return (Math.imul(sum, 31) + value) | 0;
   }
+  if (typeof value?.hasRef === 'function') {
+    // A timer links to the others that wait in its thread, and those of the previous program may not have run yet.
+    return checksum('a timer', sum);
+  }
   if (typeof value !== 'object' || value === null || value instanceof Date) {
     const text = value instanceof Date ? String(value.getTime()) : Object.is(value, -0) ? '-0' : String(value);
     for (let i = 0; i < text.length; i += 1 + (text.length >> 5)) {
