@@ -495,7 +495,11 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
   /** Takes a snapshot, or lets a copy of the service do so, and reports the result to the consensus module. */
   private takeSnapshot(logPosition: number, leadershipTermId: number, mayContinue: boolean): void {
     const { snapshotDuration } = this.resources;
-    if ((mayContinue && this.laterSnapshot !== undefined) || this.cluster.isSilenced) {
+    if (
+      (mayContinue && this.laterSnapshot !== undefined) ||
+      this.cluster.isSilenced ||
+      this.comparison?.isLogInDispute
+    ) {
       this.acks.send(logPosition, NULL_VALUE);
       return;
     }

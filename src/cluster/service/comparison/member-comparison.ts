@@ -53,6 +53,15 @@ export class MemberComparison {
     }
   }
 
+  /**
+   * Whether the logs differ, and no majority agrees yet. A snapshot would then store a state that may be wrong, and let the purge delete
+   * the entry on which the absent members have to vote.
+   */
+  get isLogInDispute(): boolean {
+    const { difference } = this.#comparison;
+    return difference?.subject === 'log' && difference.wrong === 'unknown';
+  }
+
   hear(report: SumsReport): void {
     this.#comparison.hear(report, this.#cluster.aeron.context.platform.clock.nanoTime());
   }
@@ -116,7 +125,8 @@ export class MemberComparison {
     if (subject === 'log' && wrong === 'this') {
       throw this.#leave(describe(difference), isNarrow && isOnlyOne ? 'misread' : 'diverged');
     }
-    const text = `${describe(difference)}. ${ADVICE[subject]}`;
+    const hold = this.isLogInDispute ? ', and it takes no snapshot until one does: start the missing members' : '';
+    const text = `${describe(difference)}${hold}. ${ADVICE[subject]}`;
     this.#report(`${subject} ${wrong}`, () => new AeronEvent('MEMBERS_DIFFER', text));
   }
 
