@@ -162,6 +162,9 @@ export class RepairRun {
         this.#harm(victim, harm, harm === 'flipped entry' ? draw.pick(old) : newest!, draw.pick(intact));
       });
     });
+    // Two clones of a lagging member overwrite every copy.
+    this.#mayHaveForked ||=
+      harms.includes('clone') && !members.some((member) => site.notesOn(member).live.has(newest!));
 
     has('full disk') && draw.pick(victims).disk.setCapacity(draw.pick([0, 4, 17]) * 1024 * 1024);
     has('hung disk') && draw.pick(members).disk.set({ syncLatencyNs: draw.between(2, 8) * SECOND_NS });
