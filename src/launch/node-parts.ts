@@ -2,6 +2,7 @@ import { AeronError, absolutePath, defineOptions, findOption, Option } from '../
 import type { AeronArchiveOptions } from '../archive/client/mod.ts';
 import type { GivenArchiveOptions } from '../archive/server/mod.ts';
 import type { ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
+import { committedLog } from '../cluster/files/mod.ts';
 import type { GivenServiceOptions } from '../cluster/service/mod.ts';
 import type { StandbyOptions } from '../cluster/standby/mod.ts';
 import type { GivenDriverOptions } from '../driver/internal.ts';
@@ -40,6 +41,7 @@ export function connected(
   // Record hashes cost a standalone archive more than a tenth of its CPU time, but only a small share of that of a member.
   const isHashed = (consensusModule ?? standby) && !platform.environment.get('AERON_ARCHIVE_RECORD_HASHES');
   const clusterDir = (consensusModule ?? standby)?.clusterDir;
+  const syncedPosition = archive && consensusModule && committedLog(platform, clusterDirOf(consensusModule, platform));
   const archiveContext = (given: AeronArchiveOptions | undefined) => ({
     controlRequestChannel: archive?.localControlChannel,
     controlResponseChannel: archive?.localControlChannel,
@@ -48,7 +50,14 @@ export function connected(
   });
   return {
     ...(driver && { driver: { ...(isWhole && { dirDeleteOnShutdown: true }), ...driver, ...aeron } }),
-    ...(archive && { archive: { ...(isHashed && { recordHashes: true }), ...archive, ...aeron } }),
+    ...(archive && {
+      archive: {
+        ...(isHashed && { recordHashes: true }),
+        ...(syncedPosition && { syncedPosition }),
+        ...archive,
+        ...aeron,
+      },
+    }),
     ...(consensusModule && {
       consensusModule: { ...consensusModule, ...aeron, archiveContext: archiveContext(consensusModule.archiveContext) },
     }),
@@ -93,6 +102,10 @@ const AERON_DIR = defineOptions({
 /** Returns the directory that the user has named for a media driver, in its options or in the environment. */
 export function namedAeronDirectory(options: GivenDriverOptions, platform: Platform): string | undefined {
   return findOption(AERON_DIR, 'aeronDirectoryName', options, platform);
+}
+
+function clusterDirOf({ clusterDir }: ConsensusModuleOptions, { environment }: Platform): string {
+  return clusterDir ?? (environment.get('AERON_CLUSTER_DIR') || 'aeron-cluster');
 }
 
 /** Returns the absolute path of the directory that a media driver with these options uses. */

@@ -1,6 +1,7 @@
 import { type AgentInvoker, type IdleStrategy, KIB } from '../agrona/internal.ts';
 import { ArchiveEngine } from '../archive/server/mod.ts';
 import { ConsensusModuleEngine, type ConsensusModuleOptions } from '../cluster/consensus/mod.ts';
+import { committedLog } from '../cluster/files/mod.ts';
 import { type ClusteredService, ServiceContainerEngine } from '../cluster/mod.ts';
 import { DriverEngine } from '../driver/internal.ts';
 import { derivedPlatform, type Platform, type ServiceLogSink } from '../platform/mod.ts';
@@ -83,6 +84,7 @@ export function launchArchive({ platform, id, idleStrategy, settings, onError }:
     fileSyncLevel,
     catalogFileSyncLevel: fileSyncLevel,
     recordHashes: true,
+    syncedPosition: committedLog(platform, CLUSTER_DIRECTORY),
     lowStorageSpaceThreshold: 0,
     errorHandler: (error) => onError('archive', error),
     ...(idleStrategy !== undefined && { idleStrategy }),

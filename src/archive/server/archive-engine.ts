@@ -280,7 +280,7 @@ class Launch {
     isAsWritten: boolean,
   ): Catalog {
     const { platform } = this;
-    const { catalogCapacity, catalogFileSyncLevel, recordHashes } = this.options;
+    const { catalogCapacity, catalogFileSyncLevel, recordHashes, syncedPosition } = this.options;
     for (const name of listPendingDeletions(platform.files, archiveDir)) {
       deleteSegment(platform.files, archiveDir, name);
     }
@@ -294,6 +294,7 @@ class Launch {
       errorHandler,
       eventLog,
       isAsWritten,
+      syncedPosition,
     });
     this.undos.push(() => catalog.close());
     this.finishPurges(archiveDir, catalog);

@@ -28,6 +28,7 @@ import {
   RECORDING_EVENTS_STREAM_ID_DEFAULT,
 } from '../client/mod.ts';
 import { DEFAULT_CATALOG_CAPACITY } from './catalog/catalog.ts';
+import type { SyncedPosition } from './catalog/stop-position.ts';
 
 const INT32_MAX = 2 ** 31 - 1;
 const MARK_FILE_HEADER_LENGTH = 8 * KIB;
@@ -210,6 +211,11 @@ export const ARCHIVE_OPTIONS = defineOptions({
       'Write hashes of what is recorded, into a file beside each segment. Replays then refuse data that has changed on the disk, and ' +
       'an idle archive looks for it. ' +
       '`true` by default in a `ClusterNode` and a `ClusteredMediaDriver`. Not used with `recordChecksum`.',
+  }),
+  syncedPosition: Option.object<SyncedPosition>({
+    defaultText: 'the commit position in a member; otherwise none',
+    description:
+      'A `recordingId` and a `position` before which wrong data is damage, and not a write cut short by a power cut.',
   }),
   lowStorageSpaceThreshold: Option.size({
     property: 'aeron.archive.low.storage.space.threshold',

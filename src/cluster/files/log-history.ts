@@ -3,6 +3,7 @@ import type { Platform } from '../../platform/mod.ts';
 import { type IdentityRecord, mayShareTimeline, readIdentityRecord } from './log-identity.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { NodeStateFile } from './node-state-file.ts';
+import { RecordingLog } from './recording-log.ts';
 import { type Entry, isValidSnapshot, isValidTerm } from './recording-log-entry.ts';
 import { readRepairNote } from './repair-note.ts';
 import { findFork, readTermMarks, type TermMark } from './term-mark.ts';
@@ -103,4 +104,13 @@ export function storedHistory(
     maxEnd: isCurrent ? committed : Math.max(applied, logEnd),
     outvoted: note === 'misread' || note === 'diverged' ? note : undefined,
   };
+}
+
+/** The recording of a stopped member's log and its stored commit position, unless a file is missing or unreadable. */
+export function committedLog(
+  platform: Platform,
+  clusterDir: string,
+): { readonly recordingId: number; readonly position: number } | undefined {
+  const term = unlessRefused(() => RecordingLog.read(platform, clusterDir))?.findLast(isValidTerm);
+  return term && { recordingId: term.recordingId, position: NodeStateFile.commitPositionIn(platform, clusterDir) ?? 0 };
 }

@@ -31,7 +31,15 @@ export {
 } from './cluster-mark-file.ts';
 export { NULL_VALUE } from './deprecated.ts';
 export { type LagNote, readLagNote, writeLagNote } from './lag-note.ts';
-export { isForeign, type LogHistory, liveHistory, type Proof, prove, storedHistory } from './log-history.ts';
+export {
+  committedLog,
+  isForeign,
+  type LogHistory,
+  liveHistory,
+  type Proof,
+  prove,
+  storedHistory,
+} from './log-history.ts';
 export {
   beginTimeline,
   describeIdentity,

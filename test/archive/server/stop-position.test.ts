@@ -104,6 +104,21 @@ describe('the end of a recording that was never stopped', () => {
     ]);
   });
 
+  it('is refused after a power cut when the last blocks are wrong, and known to have been synced', () => {
+    const syncedTo = (position: number, recordingId = 0): Case => ({
+      by: 1,
+      isPowerLost,
+      syncedPosition: { recordingId, position },
+    });
+    check([
+      [PAYLOAD, syncedTo(END), `damaged at ${LAST}: the last blocks are not what was written`],
+      [PAYLOAD, syncedTo(LAST), `${LAST}`],
+      [PAYLOAD, syncedTo(END, 1), `${LAST}`],
+      [LAST_PAGE, syncedTo(END), `${LAST}`],
+      [NONE, syncedTo(END), `${END}`],
+    ]);
+  });
+
   it('is refused when data is wrong that was on the device, or that other frames follow', () => {
     check([
       [EARLIER_PAYLOAD, { by: 1, isPowerLost, checksum }, 'damaged at 1056: the checksum of a frame is wrong'],

@@ -126,6 +126,40 @@ describe('A damaged member', () => {
     assert(site.notesOn(intact).aside.has(note!));
   });
 
+  it('is outvoted by a member that returns after the others would have purged', async () => {
+    const site = new NoteSite(1);
+    const [damaged, other, away] = await site.begin();
+    const [note] = await site.mustWrite();
+    await site.mustWrite();
+    site.stop(damaged, other, away);
+    site.flip(damaged, note!);
+    onMachineOf(damaged, ({ files }) => files.remove('/archive/0-0.rec.sums'));
+    site.start(damaged, other);
+    await reported(site, /takes no snapshot until one does: start the missing members/);
+    assert(await site.purge());
+    site.start(away);
+    await site.until('all have the note', () => site.applied.every((notes) => notes.has(note!)));
+    await healed(site);
+    await site.purge();
+    assert(!onMachineOf(other, ({ files }) => files.exists('/archive/0-0.rec')), 'the log is purged again');
+  });
+
+  it('keeps the committed calls in its last blocks after a power cut', async () => {
+    const site = new NoteSite(1);
+    const [damaged, other, behind] = await site.begin();
+    site.stop(behind);
+    const notes = await site.mustWrite(3);
+    await site.pass(30);
+    site.stop(damaged, other);
+    damaged.host.crash({ unsynced: 'kept' });
+    other.wipe();
+    site.flip(damaged, notes[1]!);
+    site.start(damaged, other, behind);
+    await reported(site, /the last blocks are not what was written/);
+    await site.pass(10_000);
+    assert(site.notesOn(damaged).live.has(notes[2]!));
+  });
+
   it('is not asked for ever by a new member, and is repaired after that', async () => {
     const site = new NoteSite(1);
     const [leader, empty] = await site.begin();

@@ -9,7 +9,7 @@ import type { Platform } from '../../../platform/mod.ts';
 import { describeGeometry, isPossibleRecording, type RecordingSummary } from '../recording-summary.ts';
 import { createSegment, indexSegments, segmentBaseOf, segmentFileName } from '../segments/segment-files.ts';
 import { CATALOG_FILE_NAME } from './catalog-file.ts';
-import { cutAfterStop, recoverStopPosition } from './stop-position.ts';
+import { cutAfterStop, recoverStopPosition, type SyncedPosition } from './stop-position.ts';
 
 /** The options with which an archive recovers its recordings when it opens its catalog. */
 export interface RecoveryOptions {
@@ -23,6 +23,7 @@ export interface RecoveryOptions {
   readonly errorHandler: ErrorHandler;
   /** Whether the last archive was killed while the machine ran on, so that segment files that are missing or short were damaged. */
   readonly isAsWritten?: boolean;
+  readonly syncedPosition?: SyncedPosition | undefined;
 }
 
 /**
@@ -58,6 +59,7 @@ export function recoverRecording(
     buffer,
     isTornStraddle,
     isAsWritten: options.isAsWritten,
+    syncedPosition: options.syncedPosition,
   });
   if (end.torn !== undefined) {
     const name = segmentFileName(recordingId, own.at(-1)!);

@@ -17,6 +17,12 @@ const LONGEST_HOLE = 64 * 1024;
 /** The part of a descriptor that recovery needs. */
 export type RecoverableRecording = Omit<RecordingSummary, 'stopPosition' | 'mtuLength' | 'sessionId'>;
 
+/** A position up to which a recording is known to have been synced. */
+export interface SyncedPosition {
+  readonly recordingId: number;
+  readonly position: number;
+}
+
 export interface StopPositionOptions {
   readonly platform: Platform;
   readonly archiveDir: string;
@@ -37,6 +43,7 @@ export interface StopPositionOptions {
   readonly purpose?: 'recover' | 'verify' | 'look';
   /** Whether the machine has run on since the archive ended, so that a segment file that is missing or short was damaged. */
   readonly isAsWritten?: boolean | undefined;
+  readonly syncedPosition?: SyncedPosition | undefined;
 }
 
 export interface RecoveredEnd {
@@ -254,10 +261,12 @@ class EndSearch {
       this.isSurelyTorn = walkedEnd > note.end;
       return note.end;
     }
+    const { recordingId, position = 0 } = this.options.syncedPosition ?? {};
+    const wasSynced = recordingId === this.recording.recordingId && position > this.basePosition + note.from;
+    if ((note.isOfThisBoot || wasSynced) && this.isWrittenToItsEnd(note)) {
+      this.throwDamaged(note.from, 'the last blocks are not what was written');
+    }
     if (note.isOfThisBoot) {
-      if (this.isWrittenToItsEnd(note)) {
-        this.throwDamaged(note.from, 'the last blocks are not what was written');
-      }
       this.torn = 'the device has refused the last blocks';
     }
     this.isSurelyTorn = true;
