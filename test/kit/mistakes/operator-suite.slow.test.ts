@@ -17,6 +17,10 @@ describe('every acknowledged call survives', () => {
     await passes(operatorSuite, 186);
   });
 
+  it('a flipped bit in replay-digests of a running leader, whose slow queries then use no copy', async () => {
+    await passes(operatorSuite, 7161198, 'fault: flipped bit', 'reported: COPY_DIFFERS');
+  });
+
   it('an unreadable log without a leader, which its member reads again only after a pause', async () => {
     await passes(operatorSuite, 7160016, 'fault: flipped entry', 'reported: REPLAY_FAILED');
   });

@@ -1,4 +1,4 @@
-import { MILLISECOND_NS } from '../../../agrona/internal.ts';
+import { MILLISECOND_NS, messageOf } from '../../../agrona/internal.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import type { HostParts } from '../parts.ts';
@@ -20,7 +20,13 @@ export class CopyVerifier implements Verifier {
   }
 
   onOrigin(entry: LogEntry, state: unknown): void {
-    const changed = this.#evidence.changedField(originOf(entry, state));
+    const origin = originOf(entry, state);
+    let changed: readonly [path: string, hash: number] | undefined;
+    try {
+      changed = this.#evidence.changedField(origin);
+    } catch (error) {
+      this.#fail(`its initial state cannot be compared: ${messageOf(error)}`);
+    }
     if (changed !== undefined) {
       this.#fail(`state() or a migration gives ${changed[0]} another value than on the member`);
     }
