@@ -111,7 +111,12 @@ export class RepairRun {
       if (2 * incident.harms.length > this.#scenario.members) {
         await site.pass(20_000, () => this.#isHealed);
         this.#copies.check();
-        if (this.#mayHaveForked || site.cluster.leader === undefined) {
+        // A power cut takes the latest hashes, so a second victim may copy the damage. Then no intact majority is left.
+        const mayHaveSpread =
+          incident.harms.includes('flipped entry') &&
+          incident.circumstances.includes('crash instead of kill') &&
+          !this.#isHealed;
+        if (this.#mayHaveForked || mayHaveSpread || site.cluster.leader === undefined) {
           return;
         }
       }

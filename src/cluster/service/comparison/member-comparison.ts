@@ -54,12 +54,12 @@ export class MemberComparison {
   }
 
   /**
-   * Whether the logs differ, and no majority agrees yet. A snapshot would then store a state that may be wrong, and let the purge delete
-   * the entry on which the absent members have to vote.
+   * Whether the logs differ, and it takes a missing member to find a majority. A snapshot would then store a state that may be wrong,
+   * and let the purge delete the entry on which that member has to vote.
    */
   get isLogInDispute(): boolean {
     const { difference } = this.#comparison;
-    return difference?.subject === 'log' && difference.wrong === 'unknown';
+    return difference?.subject === 'log' && difference.wrong === 'unknown' && difference.isAnyoneMissing;
   }
 
   hear(report: SumsReport): void {

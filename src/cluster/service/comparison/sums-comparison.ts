@@ -27,6 +27,8 @@ export interface Difference {
   readonly hasAnswered: boolean;
   /** The members that differ from this one. */
   readonly memberIds: readonly number[];
+  /** Whether a voter has not reported that it has got this far. */
+  readonly isAnyoneMissing: boolean;
   /** Whether one of them runs other scripts, as in a rolling upgrade. */
   readonly isOfOtherProgram: boolean;
   /** Whether the range is a single entry. */
@@ -186,6 +188,7 @@ export class SumsComparison {
       hasAnswered: this.#at(from)!.answers !== this.#at(to)!.answers,
       answeredBy: known.find(({ sum, hasAnswered }) => hasAnswered && sum !== own)?.memberId,
       memberIds: known.flatMap(({ memberId, sum }) => (sum === own ? [] : memberId)).sort((a, b) => a - b),
+      isAnyoneMissing: others.filter((each) => (each.sums.at(-1)?.position ?? 0) >= to).length + 1 < this.#memberCount,
       isOfOtherProgram: known.some(({ program, sum }) => sum !== own && program !== this.#sums.program),
       isNarrow: this.#sums.isOneEntry(from, to),
       isOnlyOne: ranges.every((range) => range.from < to),
