@@ -17,8 +17,9 @@ describe('every acknowledged call survives', () => {
     await passes(operatorSuite, 186);
   });
 
-  it('a flipped bit in replay-digests of a running leader, whose slow queries then use no copy', async () => {
+  it('a flipped bit in replay-digests or the log of a running leader, whose slow queries then use no copy', async () => {
     await passes(operatorSuite, 7161198, 'fault: flipped bit', 'reported: COPY_DIFFERS');
+    await passes(operatorSuite, 7162215, 'fault: flipped bit', 'reported: DAMAGED_RECORDING');
   });
 
   it('an unreadable log without a leader, which its member reads again only after a pause', async () => {

@@ -30,6 +30,14 @@ const SHORT_MS = LONG_MS / 2;
 const SHORT_RUNS = 10;
 /** The time limit of a slow query when there is no memory for a copy, in milliseconds: well below the election timeout. */
 const WITHOUT_MEMORY_MS = 250;
+/** A copy loads the files of the member. If it fails like this, another one would too, while the member's own state is fine. */
+const CODES_WITHOUT_COPY: readonly string[] = [
+  'COPY_DIFFERS',
+  'DAMAGED_RECORDING',
+  'INVALID_CATALOG',
+  'INVALID_RECORDING_LOG',
+  'INVALID_SNAPSHOT',
+];
 /** The time after which an idle copy is closed, to free its memory. */
 const IDLE_NS = 600_000_000_000;
 
@@ -307,7 +315,7 @@ export class SlowQueries {
       ? new AeronError(
           'QUERY_TIMEOUT',
           `query '${question.name}' of service '${this.#service.name}' cannot run in a copy, and ${reason}; ask for less, or ` +
-            'fix the cause of COPY_DIFFERS in the error log of the leader',
+            'fix the cause of COPY_DIFFERS, or the damaged file, in the error log of the leader',
         )
       : limitMs === queryTimeoutMs
         ? this.#timeoutOf(question)
@@ -392,7 +400,7 @@ export class SlowQueries {
   }
 
   #onFailure(cause: AeronError<string>): void {
-    if (cause.code === 'COPY_DIFFERS') {
+    if (CODES_WITHOUT_COPY.includes(cause.code)) {
       this.#doCopiesDiffer = true;
       this.#report(cause);
       this.clear();
