@@ -116,7 +116,11 @@ export class RepairRun {
           incident.harms.includes('flipped entry') &&
           incident.circumstances.includes('crash instead of kill') &&
           !this.#isHealed;
-        if (this.#mayHaveForked || mayHaveSpread || site.cluster.leader === undefined) {
+        // An empty majority that reaches no member with data founds a cluster of its own.
+        const isFounded =
+          incident.harms.every((harm) => harm === 'empty disk') &&
+          site.supervisor.reports.some((text) => /IDENTITY_MISMATCH/.test(text));
+        if (this.#mayHaveForked || mayHaveSpread || isFounded || site.cluster.leader === undefined) {
           return;
         }
       }
