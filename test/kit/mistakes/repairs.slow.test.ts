@@ -144,6 +144,25 @@ describe('A damaged member', () => {
     assert(!onMachineOf(other, ({ files }) => files.exists('/archive/0-0.rec')), 'the log is purged again');
   });
 
+  it('is outvoted by two of five members if the others have started from a later snapshot', async () => {
+    const site = new NoteSite(1, 5);
+    const [leader, damaged, ...others] = await site.begin();
+    const [note] = await site.mustWrite();
+    await site.mustWrite();
+    site.stop(damaged);
+    site.flip(damaged, note!);
+    onMachineOf(damaged, ({ files }) => files.remove('/archive/0-0.rec.sums'));
+    leader.takeSnapshot();
+    await site.pass(300);
+    for (const member of others.slice(1)) {
+      site.supervisor.restart(member);
+      await site.until('it is back', () => site.follows(member));
+    }
+    site.start(damaged);
+    await reported(site, /a majority agrees, and this member does not/);
+    await site.until('all have the note', () => site.applied.every((notes) => notes.has(note!)));
+  });
+
   it('keeps the committed calls in its last blocks after a power cut', async () => {
     const site = new NoteSite(1);
     const [damaged, other, behind] = await site.begin();

@@ -127,7 +127,7 @@ export class MemberComparison {
     }
     const hold = this.isLogInDispute ? ', and it takes no snapshot until one does: start the missing members' : '';
     const text = `${describe(difference)}${hold}. ${ADVICE[subject]}`;
-    this.#report(`${subject} ${wrong}`, () => new AeronEvent('MEMBERS_DIFFER', text));
+    this.#report(`${subject} ${wrong}${hold}`, () => new AeronEvent('MEMBERS_DIFFER', text));
   }
 
   #report(key: string, newWarning: () => Error): void {

@@ -179,12 +179,14 @@ export class SumsComparison {
       return sum === undefined ? [] : [{ memberId, program, sum, hasAnswered: start!.answers !== end!.answers }];
     });
     const sums = known.map(({ sum }) => sum);
+    // A member that has started from a later snapshot will never know the entry, so it is no part of the vote on it.
+    const abstaining = subject === 'log' ? others.filter((each) => (each.sums[0]?.position ?? 0) >= to).length : 0;
     return {
       subject,
       from,
       to,
       sum: own,
-      wrong: whoIsWrong(own, sums, this.#memberCount)!,
+      wrong: whoIsWrong(own, sums, this.#memberCount - abstaining)!,
       hasAnswered: this.#at(from)!.answers !== this.#at(to)!.answers,
       answeredBy: known.find(({ sum, hasAnswered }) => hasAnswered && sum !== own)?.memberId,
       memberIds: known.flatMap(({ memberId, sum }) => (sum === own ? [] : memberId)).sort((a, b) => a - b),
