@@ -120,7 +120,13 @@ export class RecordingLogFile {
   private checkTorn(content: AtomicBuffer, why: string): void {
     const sectorEnd = (Math.floor(this.endPosition / SECTOR_LENGTH) + 1) * SECTOR_LENGTH;
     const rest = content.u8.subarray(this.endPosition + RECORD_ALIGNMENT, sectorEnd);
-    if (rest.some((byte) => byte !== 0)) {
+    // The service id of a term is -1, and is the last field of its entry that is not zero.
+    const typeOffset = this.endPosition + ENTRY_TYPE_OFFSET;
+    const isWholeTerm =
+      this.endPosition + RECORD_ALIGNMENT <= content.capacity &&
+      content.u8[typeOffset - 1] !== 0 &&
+      content.getInt32(typeOffset) === 0;
+    if (isWholeTerm || rest.some((byte) => byte !== 0)) {
       throw new AeronError(
         'INVALID_RECORDING_LOG',
         `entry ${this.nextEntryIndex} at ${this.endPosition} of ${this.path} is damaged: ${why}; ` +

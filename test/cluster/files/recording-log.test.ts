@@ -429,6 +429,15 @@ describe('the file recording.log', () => {
     );
   });
 
+  it('is refused when its last term is complete and damaged, instead of losing that term', () => {
+    const { platform } = oneHost();
+    play(opened(platform), ['term', 'term'], () => {});
+    const bytes = platform.files.readWhole(PATH);
+    bytes[64 + 41] = 0xef;
+    platform.files.writeWhole(PATH, bytes);
+    assert.throws(() => opened(platform), /entry 1 at 64 .* is damaged/);
+  });
+
   it('is opened or refused whatever bytes it contains', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 1024 }), (bytes) => {
