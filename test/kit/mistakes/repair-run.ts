@@ -111,16 +111,11 @@ export class RepairRun {
       if (2 * incident.harms.length > this.#scenario.members) {
         await site.pass(20_000, () => this.#isHealed);
         this.#copies.check();
-        // A power cut takes the latest hashes, so a second victim may copy the damage. Then no intact majority is left.
-        const mayHaveSpread =
-          incident.harms.includes('flipped entry') &&
-          incident.circumstances.includes('crash instead of kill') &&
-          !this.#isHealed;
         // An empty majority that reaches no member with data founds a cluster of its own.
         const isFounded =
           incident.harms.every((harm) => harm === 'empty disk') &&
           site.supervisor.reports.some((text) => /IDENTITY_MISMATCH/.test(text));
-        if (this.#mayHaveForked || mayHaveSpread || isFounded || site.cluster.leader === undefined) {
+        if (this.#mayHaveForked || isFounded || site.cluster.leader === undefined) {
           return;
         }
       }
@@ -157,6 +152,9 @@ export class RepairRun {
     await site.pass(isUnhashed ? 30 : 1200);
     this.#crashesLeft = has('crash during the repair') ? 2 : 0;
     this.#mayHaveForked ||= isUnhashed || harms.includes('rollback');
+    // A power cut takes the latest hashes too. A second victim may then copy the damage, and outvote the intact member.
+    this.#mayHaveForked ||=
+      2 * harms.length > members.length && harms.includes('flipped entry') && has('crash instead of kill');
     if (isUnhashed && (harms.length > 1 || has('purge while away'))) {
       // Only a member that applies the note can notice that the others have a damaged one. It may have to copy before that.
       this.#copies.excused.add(newest!);
@@ -240,13 +238,18 @@ export class RepairRun {
     const { supervisor } = site;
     const refusing = new Set<Member>();
     const { onReport } = site;
+    const note = (member: Member, text: string) => {
+      REFUSAL.test(text) && refusing.add(member);
+      // Only the leader reports a member whose log is of a later term.
+      for (const [, id] of text.matchAll(/member (\d) cannot follow/g)) {
+        refusing.add(site.cluster.members[Number(id)]!);
+      }
+    };
     site.onReport = (member, text) => {
       onReport(member, text);
-      REFUSAL.test(text) && refusing.add(member);
+      note(member, text);
     };
-    site.cluster.members.forEach(
-      (member) => void (REFUSAL.test(supervisor.reports[member.id] ?? '') && refusing.add(member)),
-    );
+    site.cluster.members.forEach((member) => void note(member, supervisor.reports[member.id] ?? ''));
     const isStable = () => site.cluster.members.every((member) => refusing.has(member) || site.follows(member));
     await site.until('all members follow or refuse to', () => site.cluster.leader !== undefined && isStable());
     await site.mustWrite();
