@@ -22,6 +22,10 @@ describe('every acknowledged call survives', () => {
     await passes(operatorSuite, 7162215, 'fault: flipped bit', 'reported: DAMAGED_RECORDING');
   });
 
+  it('two damaged members, of which the one that cannot follow is repaired first', async () => {
+    await passes(operatorSuite, 7163227, 'fault: flipped entry', 'repair: copied');
+  });
+
   it('an unreadable log without a leader, which its member reads again only after a pause', async () => {
     await passes(operatorSuite, 7160016, 'fault: flipped entry', 'reported: REPLAY_FAILED');
   });

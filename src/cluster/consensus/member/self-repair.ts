@@ -14,6 +14,8 @@ const CHECK_INTERVAL_NS: number = SECOND_NS / 2;
 const STABLE_NS: number = 2 * SECOND_NS;
 /** The delay after a start that had a leader and could not copy, so that the member does not restart all the time. */
 const RETRY_NS: number = 600 * SECOND_NS;
+/** The same for a member that cannot finish its election, and so serves nobody. */
+const RETRY_IN_ELECTION_NS: number = 15 * SECOND_NS;
 
 interface SelfRepairParts extends MemberBase {
   readonly aeron: Aeron;
@@ -36,7 +38,8 @@ export class SelfRepair {
   readonly #p: SelfRepairParts;
   #nextCheckNs: number = Number.NEGATIVE_INFINITY;
   #leaveNs: number = Number.NEGATIVE_INFINITY;
-  #delayNs: number = STABLE_NS;
+  #firstCheckNs: number | undefined;
+  #hasCopyFailed: boolean = false;
 
   constructor(parts: SelfRepairParts) {
     this.#p = parts;
@@ -45,7 +48,7 @@ export class SelfRepair {
   /** Called when the member starts with its damaged files, because there was no leader or the copy has failed. */
   onStartedDamaged(hasCopyFailed: boolean): void {
     this.isDamaged = true;
-    this.#delayNs = hasCopyFailed ? RETRY_NS : STABLE_NS;
+    this.#hasCopyFailed = hasCopyFailed;
   }
 
   /** @throws AgentTerminationError to restart; PlatformError */
@@ -53,10 +56,11 @@ export class SelfRepair {
     if (nowNs < this.#nextCheckNs) {
       return;
     }
-    const { context, failures, roster } = this.#p;
+    const { context, core, failures, roster } = this.#p;
     this.#nextCheckNs = nowNs + CHECK_INTERVAL_NS;
-    this.#leaveNs = Math.max(this.#leaveNs, nowNs + this.#delayNs);
-    this.#delayNs = Number.NEGATIVE_INFINITY;
+    this.#firstCheckNs ??= nowNs;
+    const retryNs = core.isInElection ? RETRY_IN_ELECTION_NS : RETRY_NS;
+    const earliestNs = this.#firstCheckNs + (this.#hasCopyFailed ? retryNs : STABLE_NS);
     if (roster.voters.length < 3) {
       this.isDamaged = false;
     } else if (!this.isDamaged && this.#hasFoundDamage) {
@@ -65,7 +69,7 @@ export class SelfRepair {
     }
     if (!this.isDamaged || !this.#isDispensable) {
       this.#leaveNs = Math.max(this.#leaveNs, nowNs + STABLE_NS);
-    } else if (nowNs >= this.#leaveNs) {
+    } else if (nowNs >= Math.max(this.#leaveNs, earliestNs)) {
       failures.terminate('this member has damaged files; it copies the data of the leader at its next start', {
         cause: new ClusterError('FALLEN_BEHIND', 'the log or the latest snapshot is damaged'),
       });
@@ -99,15 +103,15 @@ export class SelfRepair {
 
   /**
    * Whether another member records the log, and stays. An unhealthy one does if its disk and its service keep up. It may be damaged
-   * too, though, and then the member with the lower id goes first.
+   * too, though, and then the member with the lower id goes first, unless this one cannot follow.
    */
   #commits(id: number): boolean {
-    const { health, memberId } = this.#p.core;
+    const { health, isInElection, memberId } = this.#p.core;
     const report = health.reports.of(id);
     if (report === undefined || health.reports.isOverdue(id) || report.fitness === Fitness.UNABLE) {
       return false;
     }
     const keepsUp = Math.max(report.diskDelayNs, report.serviceDelayNs) < health.reports.unitNs;
-    return report.fitness === Fitness.HEALTHY || (keepsUp && id > memberId);
+    return report.fitness === Fitness.HEALTHY || (keepsUp && (id > memberId || isInElection));
   }
 }
