@@ -13,11 +13,11 @@ interface Titled {
 
 /*
  * A real browser, a real console and a real cluster of three members, under load. The members have upstream's timeouts, so that
- * a busy machine does not make them elect another leader.
+ * a busy machine does not make them elect another leader, and no budget, so that it does not count as a slow handler.
  */
 describe('The console in a browser', { timeout: 540_000 }, () => {
   const stage = new Stage();
-  const members = new LocalMembers(stage, []);
+  const members = new LocalMembers(stage, ['aeron.cluster.service.handler.budget=0']);
   let opened: OpenPage | undefined;
   let page: Page;
   let endLoad: (() => Promise<void>) | undefined;
