@@ -11,9 +11,6 @@ const LONGEST_WAIT_NS = 20 * MILLISECOND_NS;
 /** Followers hear at once of this much log, or of work that takes this long. They would otherwise be busy during the next call. */
 const URGENT_LENGTH = 4 * KIB;
 const URGENT_WORK_NS = MILLISECOND_NS;
-/** If commits are this far apart, followers hear of each in the pause after its reply, and have half of the interval for the work. */
-const PACED_INTERVAL_NS = 8 * MILLISECOND_NS;
-const PACED_WAIT_NS = PACED_INTERVAL_NS / 2;
 
 export interface CommitAnnouncementsParts {
   readonly context: Pick<ConsensusModuleContext, 'leaderHeartbeatIntervalNs'>;
@@ -28,12 +25,10 @@ interface Announcement {
   /** Below the position of `message` while that waits. */
   sentPosition: number;
   sentNs: number;
-  /** The time at which the position of `message` last advanced. */
-  advancedNs: number;
 }
 
 /**
- * Sends the messages of the consensus core. A new commit position waits for a pause or the next heartbeat, because no reply depends on it, and its datagrams
+ * Sends the messages of the consensus core. A new commit position waits for the next heartbeat, because no reply depends on it, and its datagrams
  * would leave before the reply. Messages keep their order, so to the core this is a delay in the network.
  */
 export class CommitAnnouncements {
@@ -54,19 +49,14 @@ export class CommitAnnouncements {
       return links.send(memberId, message);
     }
     const latest = this.#latestTo(memberId, message);
-    const intervalNs = Math.min(view.nowNs - latest.advancedNs, LONGEST_WAIT_NS);
-    const isPaced = intervalNs >= PACED_INTERVAL_NS;
-    const mayWait = this.#mayWait(latest, message, isPaced ? intervalNs / 2 : URGENT_WORK_NS);
-    if (message.logPosition > latest.message.logPosition) {
-      latest.advancedNs = view.nowNs;
-    }
+    const mayWait = this.#mayWait(latest, message);
     latest.message.leadershipTermId = message.leadershipTermId;
     latest.message.logPosition = message.logPosition;
     if (!mayWait) {
       return this.#announce(latest);
     }
     const heartbeatNs = latest.sentNs + context.leaderHeartbeatIntervalNs;
-    this.deadlineNs = Math.min(this.deadlineNs, heartbeatNs, view.nowNs + (isPaced ? PACED_WAIT_NS : LONGEST_WAIT_NS));
+    this.deadlineNs = Math.min(this.deadlineNs, heartbeatNs, view.nowNs + LONGEST_WAIT_NS);
     return true;
   }
 
@@ -77,7 +67,7 @@ export class CommitAnnouncements {
   }
 
   /** Heartbeats do not wait, nor does anything during an election, a hand-over, a snapshot or a shutdown. */
-  #mayWait(latest: Announcement, { leadershipTermId, logPosition }: CommitPosition, urgentWorkNs: number): boolean {
+  #mayWait(latest: Announcement, { leadershipTermId, logPosition }: CommitPosition): boolean {
     const { backlog, view } = this.#p;
     const length = logPosition - latest.sentPosition;
     return (
@@ -87,20 +77,14 @@ export class CommitAnnouncements {
       view.state === ConsensusModuleState.ACTIVE &&
       !view.isInElection &&
       !view.isHandingOver &&
-      backlog.nsOf(length) < urgentWorkNs
+      backlog.nsOf(length) < URGENT_WORK_NS
     );
   }
 
   #latestTo(memberId: number, message: CommitPosition): Announcement {
     let latest = this.#latest.get(memberId);
     if (latest === undefined) {
-      latest = {
-        memberId,
-        message: { ...message, leadershipTermId: NULL_VALUE },
-        sentPosition: 0,
-        sentNs: 0,
-        advancedNs: 0,
-      };
+      latest = { memberId, message: { ...message, leadershipTermId: NULL_VALUE }, sentPosition: 0, sentNs: 0 };
       this.#latest.set(memberId, latest);
     }
     return latest;
