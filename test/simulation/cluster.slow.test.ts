@@ -20,15 +20,8 @@ describe('simulated clusters', () => {
     assert(first.story.some(({ text }) => /answers are linearizable/.test(text)));
   });
 
-  it('lose none when disks are lost or foreign, and a member falls behind the purged log', () => {
-    const scenario = drawClusterScenario(39);
-    // As drawn, the volume waits for a state of an election, which only some schedules reach.
-    const faults = scenario.faults.map((fault) =>
-      fault.kind === 'foreign-volume' ? { ...fault, edge: undefined } : fault,
-    );
-    const run = new ClusterRun({ ...scenario, faults }, {});
-    run.play();
-    const story = run.story.lines.map(({ text }) => text).join('\n');
+  it('lose none when disks are lost or foreign, and a member falls behind the purged log', async () => {
+    const story = (await passes(clusterSuite, 39)).story.map(({ text }) => text).join('\n');
     assert.match(story, /loses all its files/);
     assert.match(story, /on the volume of another cluster/);
     assert.doesNotMatch(story, /that is left out/);
