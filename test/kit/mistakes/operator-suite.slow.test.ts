@@ -1,6 +1,10 @@
+import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { itPassesSeeds, passes } from '../../simulation/suite-seeds.ts';
+import { onMachineOf } from './note-site.ts';
 import { operatorSuite } from './operator-suite.ts';
+import { Site } from './site.ts';
 
 describe('every acknowledged call survives', () => {
   itPassesSeeds(operatorSuite);
@@ -17,10 +21,29 @@ describe('every acknowledged call survives', () => {
     await passes(operatorSuite, 186);
   });
 
-  it('a flipped bit in replay-digests or the log of a running leader, whose slow queries then use no copy', async () => {
-    await passes(operatorSuite, 7161198, 'fault: flipped bit', 'reported: COPY_DIFFERS');
-    await passes(operatorSuite, 7162215, 'fault: flipped bit', 'reported: DAMAGED_RECORDING');
-  });
+  for (const [path, offset, code] of [
+    ['/cluster/replay-digests', 0, 'COPY_DIFFERS'],
+    ['/archive/0-0.rec', 206, 'DAMAGED_RECORDING'],
+  ] as const) {
+    it(`a flipped bit in ${path} of a running leader, whose slow queries then use no copy`, async (test) => {
+      const site = new Site(1, 3);
+      await site.play(async () => {
+        const client = await site.connect();
+        await client.sell(1);
+        await site.sleep(1200);
+        const leader = site.cluster.leader!;
+        onMachineOf(leader, ({ files }) => {
+          const file = files.open(path, 'r+');
+          file.write(Uint8Array.of(files.readWhole(path)[offset]! ^ 8), 0, 1, offset);
+          file.close();
+        });
+        // The first attempt exceeds its time.
+        test.mock.method(SimulatedThread.prototype, 'runWithin', () => false, { times: 1 });
+        assert.equal((await client.audit()).orders, 1);
+        assert.match(site.reports[leader.id] ?? '', new RegExp(code));
+      });
+    });
+  }
 
   it('two damaged members, of which the one that cannot follow is repaired first', async () => {
     await passes(operatorSuite, 7163227, 'fault: flipped entry', 'repair: copied');
