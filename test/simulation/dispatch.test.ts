@@ -113,18 +113,22 @@ it('at a low rate, most calls meet no periodic work, which still runs every 25 m
   assert(ticks.mock.callCount() >= (3 * (world.now - startNs)) / (26 * MILLISECOND_NS), `${ticks.mock.callCount()}`);
 });
 
-it('followers hear of a short command within 20 ms after the reply, and of a long one at once', async () => {
+it('followers hear of a short command in the pause after it, of a series within 20 ms, and of a long one at once', async () => {
   const { call, cluster, world } = await connectedCluster(50);
-  const lagAfter = (length: number): number => {
-    world.run(7 * MILLISECOND_NS);
-    call('command', length);
+  const lagAfter = (length: number, count = 1): number => {
+    world.run(11 * MILLISECOND_NS);
+    for (let i = 0; i < count; i++) {
+      call('command', length);
+    }
     const startNs = world.now;
     const isKnown = () => cluster.members.every((each) => each.commitPosition === cluster.leader!.commitPosition);
     assert(isKnown() || world.runUntil(isKnown, SECOND_NS));
     return (world.now - startNs) / MILLISECOND_NS;
   };
-  const short = Array.from({ length: 21 }, () => lagAfter(8)).sort((a, b) => a - b);
-  assert(short[10]! > 3 && short[20]! < 22, `${short}`);
+  const lagsAfter = (count: number) => Array.from({ length: 21 }, () => lagAfter(8, count)).sort((a, b) => a - b);
+  const [single, series] = [lagsAfter(1), lagsAfter(30)];
+  assert(single[10]! > 3 && single[20]! < 6, `${single}`);
+  assert(series[10]! > 6 && series[20]! < 22, `${series}`);
   assert(lagAfter(5000) < 2);
 });
 

@@ -11,6 +11,11 @@ const LONGEST_WAIT_NS = 20 * MILLISECOND_NS;
 /** Followers hear at once of this much log, or of work that takes this long. They would otherwise be busy during the next call. */
 const URGENT_LENGTH = 4 * KIB;
 const URGENT_WORK_NS = MILLISECOND_NS;
+/** If commits are this far apart, followers hear of each in the pause after its reply. */
+const PACED_INTERVAL_NS: number = 8 * MILLISECOND_NS;
+const PACED_WAIT_NS: number = PACED_INTERVAL_NS / 2;
+/** The leader's work, that wait and a follower's work fit into the interval. So waiting cannot make a series of long calls look paced. */
+const PACED_URGENT_WORK_NS: number = (PACED_INTERVAL_NS - PACED_WAIT_NS) / 2;
 
 export interface CommitAnnouncementsParts {
   readonly context: Pick<ConsensusModuleContext, 'leaderHeartbeatIntervalNs'>;
@@ -25,10 +30,12 @@ interface Announcement {
   /** Below the position of `message` while that waits. */
   sentPosition: number;
   sentNs: number;
+  /** The time at which the position of `message` last advanced. */
+  advancedNs: number;
 }
 
 /**
- * Sends the messages of the consensus core. A new commit position waits for the next heartbeat, because no reply depends on it, and its datagrams
+ * Sends the messages of the consensus core. A new commit position waits for a pause or the next heartbeat, because no reply depends on it, and its datagrams
  * would leave before the reply. Messages keep their order, so to the core this is a delay in the network.
  */
 export class CommitAnnouncements {
@@ -49,14 +56,18 @@ export class CommitAnnouncements {
       return links.send(memberId, message);
     }
     const latest = this.#latestTo(memberId, message);
-    const mayWait = this.#mayWait(latest, message);
+    const isPaced = view.nowNs - latest.advancedNs >= PACED_INTERVAL_NS;
+    const mayWait = this.#mayWait(latest, message, isPaced ? PACED_URGENT_WORK_NS : URGENT_WORK_NS);
+    if (message.logPosition > latest.message.logPosition) {
+      latest.advancedNs = view.nowNs;
+    }
     latest.message.leadershipTermId = message.leadershipTermId;
     latest.message.logPosition = message.logPosition;
     if (!mayWait) {
       return this.#announce(latest);
     }
     const heartbeatNs = latest.sentNs + context.leaderHeartbeatIntervalNs;
-    this.deadlineNs = Math.min(this.deadlineNs, heartbeatNs, view.nowNs + LONGEST_WAIT_NS);
+    this.deadlineNs = Math.min(this.deadlineNs, heartbeatNs, view.nowNs + (isPaced ? PACED_WAIT_NS : LONGEST_WAIT_NS));
     return true;
   }
 
@@ -67,7 +78,7 @@ export class CommitAnnouncements {
   }
 
   /** Heartbeats do not wait, nor does anything during an election, a hand-over, a snapshot or a shutdown. */
-  #mayWait(latest: Announcement, { leadershipTermId, logPosition }: CommitPosition): boolean {
+  #mayWait(latest: Announcement, { leadershipTermId, logPosition }: CommitPosition, urgentWorkNs: number): boolean {
     const { backlog, view } = this.#p;
     const length = logPosition - latest.sentPosition;
     return (
@@ -77,14 +88,20 @@ export class CommitAnnouncements {
       view.state === ConsensusModuleState.ACTIVE &&
       !view.isInElection &&
       !view.isHandingOver &&
-      backlog.nsOf(length) < URGENT_WORK_NS
+      backlog.nsOf(length) < urgentWorkNs
     );
   }
 
   #latestTo(memberId: number, message: CommitPosition): Announcement {
     let latest = this.#latest.get(memberId);
     if (latest === undefined) {
-      latest = { memberId, message: { ...message, leadershipTermId: NULL_VALUE }, sentPosition: 0, sentNs: 0 };
+      latest = {
+        memberId,
+        message: { ...message, leadershipTermId: NULL_VALUE },
+        sentPosition: 0,
+        sentNs: 0,
+        advancedNs: 0,
+      };
       this.#latest.set(memberId, latest);
     }
     return latest;
