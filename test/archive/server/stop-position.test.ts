@@ -7,7 +7,7 @@ import {
   type StopPositionOptions,
 } from '../../../src/archive/server/catalog/stop-position.ts';
 import { crc32c } from '../../../src/archive/server/mod.ts';
-import { hashBlock } from '../../../src/archive/server/segments/block-hash.ts';
+import { findFlippedBits, hashBlock } from '../../../src/archive/server/segments/block-hash.ts';
 import { SegmentNoteWriter } from '../../../src/archive/server/segments/segment-note.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { newRecording, record, SEGMENT_LENGTH, Stream, writerOf } from './recorded.ts';
@@ -38,7 +38,7 @@ interface Case extends Partial<StopPositionOptions> {
 }
 
 /** Returns the end that is found, with the reason and with whether the file was changed; or why the recording is refused. */
-function outcomeOf([offset, length, byte]: Damage, { by, isPowerLost, ...options }: Case): string {
+function outcomeOf([offset, length, byte]: Damage, { by, isPowerLost, ...options }: Case, flipped?: number): string {
   const host = new SimulatedWorld({ seed: 1 }).host('a');
   let { platform } = host.process('archive');
   platform.files.makeDirectories(DIR);
@@ -46,6 +46,11 @@ function outcomeOf([offset, length, byte]: Damage, { by, isPowerLost, ...options
   record(new Stream(), writer, LENGTHS);
   by === 'upstream' ? writer.close() : writer.finish();
   platform.files.open(PATH, 'r+').write(new Uint8Array(length).fill(byte), 0, length, offset);
+  if (flipped !== undefined) {
+    const bytes = platform.files.readWhole(PATH).slice();
+    bytes[flipped >> 3]! ^= 1 << (flipped & 7);
+    platform.files.writeWhole(PATH, bytes);
+  }
   if (isPowerLost) {
     host.crash({ unsynced: 'kept' });
     platform = host.process('again').platform;
@@ -117,6 +122,32 @@ describe('the end of a recording that was never stopped', () => {
       [LAST_PAGE, syncedTo(END), `${LAST}`],
       [NONE, syncedTo(END), `${END}`],
     ]);
+  });
+
+  it('is refused after a power cut when one bit of the last blocks has flipped, in whichever word', () => {
+    for (let bit = 0; bit < 256; bit++) {
+      assert.match(
+        outcomeOf(NONE, { by: 1, isPowerLost }, 8 * LAST + 257 * bit),
+        /the last blocks are not what was written/,
+        `${bit}`,
+      );
+    }
+  });
+
+  it('is before the last blocks when a power cut has taken the only set bit in the rest of a sector', () => {
+    const block = AtomicBuffer.allocate(1024);
+    block.u8.fill(7, 0, 600);
+    block.u8[700] = 4;
+    const hash = hashBlock(block, 0, 1024);
+    block.u8[700] = 0;
+    assert.deepEqual(findFlippedBits(block, hash), [700]);
+    const { platform } = new SimulatedWorld({ seed: 1 }).host('a').process('archive');
+    platform.files.makeDirectories(DIR);
+    const file = platform.files.open(PATH, 'wx+');
+    file.write(block.u8, 0, 1024, 0);
+    new SegmentNoteWriter('an earlier boot', undefined).write(file, SEGMENT_LENGTH, 0, 1024, 1024, hash, true);
+    const options = { platform, archiveDir: DIR, isTornStraddle: () => true };
+    assert.equal(recoverStopPosition({ ...newRecording(), recordingId: 0 }, [0], options).stopPosition, 0);
   });
 
   it('is refused when data is wrong that was on the device, or that other frames follow', () => {

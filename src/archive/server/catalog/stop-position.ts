@@ -2,7 +2,7 @@ import { AeronError, AtomicBuffer, type Checksum, withFile } from '../../../agro
 import type { OpenFile, Platform } from '../../../platform/mod.ts';
 import { DataHeaderFlyweight, FrameDescriptor } from '../../../protocol/internal.ts';
 import type { RecordingSummary } from '../recording-summary.ts';
-import { hashBlock } from '../segments/block-hash.ts';
+import { findFlippedBits, hashBlock } from '../segments/block-hash.ts';
 import { hasEmptyPage, PAGE_LENGTH } from '../segments/frame-pages.ts';
 import { findCutSegment, firstOffsetIn, segmentFileName, segmentFilePath } from '../segments/segment-files.ts';
 import { CUT_MARK_LENGTH, hashOf, readSegmentNotes, type SegmentNote } from '../segments/segment-note.ts';
@@ -13,6 +13,7 @@ import { SegmentScanner } from '../segments/segment-scanner.ts';
 const MAX_BLOCK_LENGTH = 1024 * 1024;
 /** The maximum number of zeros that recovery skips in search of further data. */
 const LONGEST_HOLE = 64 * 1024;
+const SECTOR_LENGTH: number = 512;
 
 /** The part of a descriptor that recovery needs. */
 export type RecoverableRecording = Omit<RecordingSummary, 'stopPosition' | 'mtuLength' | 'sessionId'>;
@@ -263,7 +264,7 @@ class EndSearch {
     }
     const { recordingId, position = 0 } = this.options.syncedPosition ?? {};
     const wasSynced = recordingId === this.recording.recordingId && position > this.basePosition + note.from;
-    if ((note.isOfThisBoot || wasSynced) && this.isWrittenToItsEnd(note)) {
+    if (((note.isOfThisBoot || wasSynced) && this.isWrittenToItsEnd(note)) || this.#hasFlippedBit(note)) {
       this.throwDamaged(note.from, 'the last blocks are not what was written');
     }
     if (note.isOfThisBoot) {
@@ -332,6 +333,24 @@ class EndSearch {
     const { from, length, hash } = note;
     const bytes = AtomicBuffer.allocate(length);
     return this.file.read(bytes.u8, 0, length, from) === length && hashBlock(bytes, 0, length) === hash;
+  }
+
+  /**
+   * Whether the blocks were written completely, and one bit has changed since. A power cut leaves zeros instead: in a whole sector, or
+   * in the rest of one.
+   */
+  #hasFlippedBit({ from, length, hash }: SegmentNote): boolean {
+    const bytes = AtomicBuffer.allocate(length);
+    this.file.read(bytes.u8, 0, length, from);
+    const sectorEnd = (at: number): number => at + SECTOR_LENGTH - ((from + at) % SECTOR_LENGTH);
+    const isEmptyFrom = (at: number): boolean => bytes.u8.subarray(at, sectorEnd(at)).every((byte) => byte === 0);
+    for (let at = sectorEnd(0); at + SECTOR_LENGTH <= length; at += SECTOR_LENGTH) {
+      if (isEmptyFrom(at)) {
+        return false;
+      }
+    }
+    const offsets = findFlippedBits(bytes, hash);
+    return offsets.length > 0 && !offsets.some(isEmptyFrom);
   }
 
   /**

@@ -45,6 +45,10 @@ export class BlockHash {
     this.d = d;
   }
 
+  get lanes(): readonly [number, number, number, number] {
+    return [this.a, this.b, this.c, this.d];
+  }
+
   get value(): number {
     return Math.imul(Math.imul(Math.imul(this.a, FACTOR_B) ^ this.b, FACTOR_C) ^ this.c, FACTOR_D) ^ this.d;
   }
@@ -57,4 +61,51 @@ export function hashBlock(buffer: AtomicBuffer, offset: number, length: number):
   hash.reset();
   hash.add(buffer, offset, length);
   return hash.value;
+}
+
+/**
+ * Returns the offsets of the bytes in which one flipped bit explains why a block does not have the expected hash. For each lane, it
+ * goes backwards from the actual and from the expected result, and looks for a step at which one bit of a word makes up the difference.
+ */
+export function findFlippedBits(block: AtomicBuffer, expected: number): number[] {
+  hashBlock(block, 0, block.capacity);
+  const [a, b, c, d] = hash.lanes;
+  const ab = Math.imul(a, FACTOR_B) ^ b;
+  const abc = Math.imul(ab, FACTOR_C) ^ c;
+  const expectedAbc = Math.imul(expected ^ d, inverseOf(FACTOR_D));
+  const expectedAb = Math.imul(expectedAbc ^ c, inverseOf(FACTOR_C));
+  const lanes = [
+    [FACTOR_A, a, Math.imul(expectedAb ^ b, inverseOf(FACTOR_B))],
+    [FACTOR_B, b, b ^ ab ^ expectedAb],
+    [FACTOR_C, c, c ^ abc ^ expectedAbc],
+    [FACTOR_D, d, d ^ hash.value ^ expected],
+  ] as const;
+  const offsets: number[] = [];
+  const check = (index: number, difference: number): void => {
+    if (difference !== 0 && (difference & (difference - 1)) === 0) {
+      offsets.push(4 * index + ((31 - Math.clz32(difference)) >> 3));
+    }
+  };
+  for (let [lane, [factor, actual, wanted]] of lanes.entries()) {
+    const inverse = inverseOf(factor);
+    for (let i = (block.capacity >> 2) - 8 + 2 * lane; i >= 0; i -= 8) {
+      const [first, second] = [block.i32[i]!, block.i32[i + 1]!];
+      actual ^= (actual >>> 15) ^ (actual >>> 30);
+      wanted ^= (wanted >>> 15) ^ (wanted >>> 30);
+      check(i + 1, second ^ (second + wanted - actual));
+      actual = Math.imul(actual - second, inverse) ^ first;
+      wanted = Math.imul(wanted - second, inverse) ^ first;
+      check(i, actual ^ wanted);
+    }
+  }
+  return offsets;
+}
+
+/** The inverse of an odd factor modulo 2 ** 32, by Newton's method. */
+function inverseOf(factor: number): number {
+  let inverse = factor;
+  for (let i = 0; i < 4; i++) {
+    inverse = Math.imul(inverse, 2 - Math.imul(factor, inverse));
+  }
+  return inverse;
 }
