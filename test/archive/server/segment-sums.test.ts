@@ -174,6 +174,26 @@ describe('the hashes that an archive stores beside a segment file', () => {
     assert.throws(() => recorded.replay(), DAMAGED);
   });
 
+  it('survive a power cut once they are flushed, also those of the segment before', () => {
+    const recorded = new Recorded(1);
+    recorded.files.syncDirectory('/');
+    const options = { joinPosition: recorded.stream.position, recordHashes: true, fileSyncLevel: 1 };
+    const writer = writerOf(recorded.platform, DIR, 0, options);
+    record(recorded.stream, writer, Array(SEGMENT_LENGTH / FRAME_LENGTH + 10).fill(PAYLOAD_LENGTH));
+    writer.finish();
+    writer.flushSums();
+    const sums = () =>
+      recorded.names
+        .filter((name) => name.endsWith('.sums'))
+        .map((name) => [...recorded.files.readWhole(`${DIR}/${name}`)]);
+    const before = sums();
+    recorded.platform.park(1e9);
+    recorded.host.crash({ unsynced: 'lost' });
+    recorded.platform = recorded.host.process('again').platform;
+    assert.equal(before.filter(({ length }) => length > 0).length, 2);
+    assert.deepEqual(sums(), before);
+  });
+
   it('are ignored for data that was truncated', () => {
     const recorded = new Recorded(100);
     const end = 70 * FRAME_LENGTH;

@@ -152,9 +152,6 @@ export class RepairRun {
     await site.pass(isUnhashed ? 30 : 1200);
     this.#crashesLeft = has('crash during the repair') ? 2 : 0;
     this.#mayHaveForked ||= isUnhashed || harms.includes('rollback');
-    // A power cut takes the latest hashes too. A second victim may then copy the damage, and outvote the intact member.
-    this.#mayHaveForked ||=
-      2 * harms.length > members.length && harms.includes('flipped entry') && has('crash instead of kill');
     if (isUnhashed && (harms.length > 1 || has('purge while away'))) {
       // Only a member that applies the note can notice that the others have a damaged one. It may have to copy before that.
       this.#copies.excused.add(newest!);

@@ -101,7 +101,7 @@ export class RecordingWriter {
             onSynced: (timeNs) => options.onWritten?.(0, timeNs),
           });
     this.checksum = checksum;
-    this.sums = options.recordHashes && checksum === undefined ? new SegmentSumsWriter() : undefined;
+    this.sums = options.recordHashes && checksum === undefined ? new SegmentSumsWriter(fileSyncLevel > 0) : undefined;
     this.checksumBuffer =
       checksum === undefined ? undefined : (options.checksumBuffer ?? AtomicBuffer.allocate(termBufferLength));
     this.segmentBasePosition = segmentFileBasePosition(
@@ -229,10 +229,11 @@ export class RecordingWriter {
     }
   }
 
-  /** Writes the latest hashes, so that they survive a kill. After a failure, they stay in memory. */
+  /** Writes the latest hashes, so that they survive a kill or a power cut. After a failure, they stay in memory. */
   flushSums(): void {
     try {
       this.sums?.flush();
+      this.sums?.beginSync();
     } catch (error) {
       if (!(error instanceof PlatformError)) {
         throw error;

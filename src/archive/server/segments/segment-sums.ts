@@ -9,7 +9,8 @@ import { SUMS_SUFFIX } from './segment-files.ts';
  *
  * The file has an entry for each 64 KiB of the segment. Sixteen are written at once, or fewer once a second and when the
  * recording stops: while the device syncs, each write may have to wait. Meanwhile, readers get them from the writer. After an
- * archive was killed, the next writer adds the missing entries.
+ * archive was killed, the next writer adds the missing entries. With a sync level above 0, the file is also synced once a second,
+ * and when its segment is full.
  *
  *      0   int32   hash of the data from the beginning of the 64 KiB to `end`
  *      4   int32   end, relative to the beginning of the segment
@@ -45,12 +46,22 @@ export class SegmentSumsWriter {
   private end = 0;
   /** The value of `end` at the last `flush`. */
   private flushedEnd = 0;
+  readonly #isDurable: boolean;
+  #hasUnsynced: boolean = false;
+
+  constructor(isDurable: boolean = false) {
+    this.#isDurable = isDurable;
+  }
 
   /**
    * Switches to the next segment file, which is written starting at `offset`.
    * @throws AeronError DAMAGED_RECORDING when the data before it is not what was recorded; PlatformError
    */
   open(files: FileSystem, segment: OpenFile, offset: number): void {
+    this.flush();
+    if (this.#hasUnsynced) {
+      this.file!.sync(false);
+    }
     this.close();
     const path = segment.path + SUMS_SUFFIX;
     const file = files.open(path, files.exists(path) ? 'r+' : 'wx+');
@@ -114,6 +125,14 @@ export class SegmentSumsWriter {
     }
   }
 
+  /** Begins to sync the hashes that are written. @throws PlatformError */
+  beginSync(): void {
+    if (this.#hasUnsynced && !this.file!.isSyncing()) {
+      this.#hasUnsynced = false;
+      this.file!.beginSync(false);
+    }
+  }
+
   /** Writes all hashes, and closes the file. @throws PlatformError */
   close(): void {
     try {
@@ -130,6 +149,7 @@ export class SegmentSumsWriter {
     this.entryCount = 0;
     this.end = 0;
     this.flushedEnd = 0;
+    this.#hasUnsynced = false;
   }
 
   private addBytes(source: AtomicBuffer, offset: number, length: number): void {
@@ -159,6 +179,7 @@ export class SegmentSumsWriter {
     if (length > 0) {
       this.file!.write(this.entries.u8, 0, length, entryOffset(this.end - 1) + ENTRY_LENGTH - length);
       this.entryCount = 0;
+      this.#hasUnsynced = this.#isDurable;
     }
   }
 }
