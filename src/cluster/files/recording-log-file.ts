@@ -1,6 +1,7 @@
 import { AtomicBuffer } from '../../agrona/internal.ts';
 import { AeronError, type OpenFile, type Platform } from '../../platform/mod.ts';
 import {
+  correctEntry,
   decodeEntry,
   ENTRY_TYPE_OFFSET,
   type Entry,
@@ -21,6 +22,8 @@ export class RecordingLogFile {
   nextEntryIndex = 0;
   private readonly file: OpenFile;
   private readonly scratch = AtomicBuffer.allocate(MAX_ENTRY_LENGTH);
+  /** undefined for a file that is only read. */
+  readonly #environment: Platform['environment'] | undefined;
   private endPosition = 0;
   /**
    * Whether a sync may have failed since the data was written, in this process or an earlier one. The next sync would
@@ -34,6 +37,7 @@ export class RecordingLogFile {
    */
   constructor(platform: Platform, directory: string, fileName: string, mode: 'create' | 'r+' | 'r') {
     this.path = `${directory}/${fileName}`;
+    this.#environment = mode === 'r' ? undefined : platform.environment;
     const isNew = mode === 'create' && !platform.files.exists(this.path);
     this.file = platform.files.open(this.path, isNew ? 'wx+' : mode === 'r' ? 'r' : 'r+');
     if (isNew) {
@@ -43,7 +47,7 @@ export class RecordingLogFile {
 
   /**
    * Reads all entries in the order of the file. An entry at the end that a crash left incomplete is skipped, and the next
-   * one overwrites it.
+   * one overwrites it. A flipped bit is corrected.
    * @throws AeronError INVALID_RECORDING_LOG when the file is damaged elsewhere
    */
   readAll(): Entry[] {
@@ -54,6 +58,9 @@ export class RecordingLogFile {
     this.nextEntryIndex = 0;
     this.endPosition = 0;
     while (this.endPosition < length) {
+      if (correctEntry(content, this.endPosition)) {
+        this.#onCorrected(content);
+      }
       const decoded = decodeEntry(content, this.endPosition, this.nextEntryIndex);
       if (decoded.kind === 'torn') {
         this.checkTorn(content, decoded.why);
@@ -112,6 +119,15 @@ export class RecordingLogFile {
     this.file.close();
   }
 
+  #onCorrected(content: AtomicBuffer): void {
+    if (this.#environment !== undefined) {
+      this.file.write(content.u8, this.endPosition, RECORD_ALIGNMENT, this.endPosition);
+      this.#environment.warn(
+        `a bit had flipped in entry ${this.nextEntryIndex} of ${this.path}, and was corrected. Check the disk and the memory of this machine`,
+      );
+    }
+  }
+
   /**
    * Checks that a crash can have caused an incomplete entry. After a crash, whole sectors may be missing, or a sector
    * may end with zeros. An unreadable entry that is followed by data in the same sector has another cause: the file is
@@ -120,13 +136,7 @@ export class RecordingLogFile {
   private checkTorn(content: AtomicBuffer, why: string): void {
     const sectorEnd = (Math.floor(this.endPosition / SECTOR_LENGTH) + 1) * SECTOR_LENGTH;
     const rest = content.u8.subarray(this.endPosition + RECORD_ALIGNMENT, sectorEnd);
-    // The service id of a term is -1, and is the last field of its entry that is not zero.
-    const typeOffset = this.endPosition + ENTRY_TYPE_OFFSET;
-    const isWholeTerm =
-      this.endPosition + RECORD_ALIGNMENT <= content.capacity &&
-      content.u8[typeOffset - 1] !== 0 &&
-      content.getInt32(typeOffset) === 0;
-    if (isWholeTerm || rest.some((byte) => byte !== 0)) {
+    if (rest.some((byte) => byte !== 0)) {
       throw new AeronError(
         'INVALID_RECORDING_LOG',
         `entry ${this.nextEntryIndex} at ${this.endPosition} of ${this.path} is damaged: ${why}; ` +

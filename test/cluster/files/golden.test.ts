@@ -91,7 +91,11 @@ for (const version of ['1.44.1', '1.51.0']) {
       const ours = new RecordingLog(platform, DIR, true);
       writeRecordingLog(ours);
       const bytes = platform.files.readWhole(`${DIR}/${RecordingLog.FILE_NAME}`);
-      assert.deepEqual(Buffer.from(bytes), Buffer.from(fixture('recording.log')));
+      const withoutChecksums = Buffer.from(bytes);
+      for (const { filePosition } of ours.entries.filter(({ archiveEndpoint }) => archiveEndpoint === undefined)) {
+        withoutChecksums.writeInt32LE(0, filePosition + 60);
+      }
+      assert.deepEqual(withoutChecksums, Buffer.from(fixture('recording.log')));
       const read = new RecordingLog(platform, DIR, false);
       assert.deepEqual(read.entries, ours.entries);
       assert.deepEqual(

@@ -429,13 +429,37 @@ describe('the file recording.log', () => {
     );
   });
 
-  it('is refused when its last term is complete and damaged, instead of losing that term', () => {
+  it('corrects any flipped bit, except in what other writers change in place', (t) => {
     const { platform } = oneHost();
-    play(opened(platform), ['term', 'term'], () => {});
-    const bytes = platform.files.readWhole(PATH);
-    bytes[64 + 41] = 0xef;
-    platform.files.writeWhole(PATH, bytes);
-    assert.throws(() => opened(platform), /entry 1 at 64 .* is damaged/);
+    const warn = t.mock.method(platform.environment, 'warn', () => {});
+    const log = opened(platform);
+    play(log, ['term', 'snapshot', 'term'], () => {});
+    const intact = Buffer.from(platform.files.readWhole(PATH));
+    let count = 0;
+    for (const { filePosition, type } of log.entries) {
+      for (let bit = 0; bit < 8 * 48 - 1; bit++) {
+        if (type !== EntryType.TERM || bit >> 6 !== 3) {
+          const bytes = Buffer.from(intact);
+          bytes[filePosition + (bit >> 3)]! ^= 1 << (bit & 7);
+          platform.files.writeWhole(PATH, bytes);
+          assert.deepEqual(RecordingLog.read(platform, DIR), log.entries);
+          opened(platform).close();
+          assert.deepEqual(Buffer.from(platform.files.readWhole(PATH)), intact);
+          assert.equal(warn.mock.callCount(), ++count);
+        }
+      }
+    }
+  });
+
+  it('leaves an entry of upstream as it is, although it has the checksum of a similar one', () => {
+    const { platform } = oneHost();
+    opened(platform).appendTerm(LOG, 0, 0, 5n);
+    const first = platform.files.readWhole(PATH);
+    platform.files.writeWhole(PATH, Buffer.concat([first, first.with(8, 1)]));
+    assert.deepEqual(
+      opened(platform).entries.map(({ leadershipTermId }) => leadershipTermId),
+      [0, 1],
+    );
   });
 
   it('is opened or refused whatever bytes it contains', () => {

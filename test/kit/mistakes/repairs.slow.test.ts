@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SECOND_NS } from '../../../src/agrona/internal.ts';
-import { MemberDirectory, RecordingLog } from '../../../src/cluster/files/mod.ts';
+import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { StoppedLog } from '../../../src/launch/member/repair-files.ts';
 import { USUAL_CAPACITY } from '../../../src/simulation/cluster/operated-member.ts';
 import type { SimulatedMember as Member } from '../../../src/simulation/internal.ts';
@@ -178,38 +178,6 @@ describe('A damaged member', () => {
     await site.pass(10_000);
     assert(site.notesOn(damaged).live.has(notes[2]!));
   });
-
-  for (const remedy of ['copies from the leader', 'rebuilds the file once it is deleted']) {
-    it(`with a wrong term in its recording log ${remedy}`, async () => {
-      const site = new NoteSite(1);
-      const [first, ...others] = await site.begin();
-      site.stop(first);
-      await site.mustWrite();
-      const damaged = others.find((member) => !member.isLeader)!;
-      site.start(first);
-      await healed(site);
-      site.stop(damaged);
-      onMachineOf(damaged, (platform, { clusterDir }) => {
-        const entries = RecordingLog.read(platform, clusterDir);
-        const last = entries.at(-1)!;
-        RecordingLog.rewrite(
-          platform,
-          clusterDir,
-          entries.with(-1, { ...last, leadershipTermId: last.leadershipTermId ^ 64 }),
-        );
-      });
-      site.start(damaged);
-      await reported(site, /recording.log is damaged: term \d+ follows/);
-      if (remedy.startsWith('rebuilds')) {
-        site.stop(damaged);
-        onMachineOf(damaged, ({ files }) => files.remove('/cluster/recording.log'));
-        site.start(damaged);
-        await reported(site, /was restored from the log in the archive/);
-      }
-      await site.mustWrite();
-      await healed(site);
-    });
-  }
 
   it('is not asked for ever by a new member, and is repaired after that', async () => {
     const site = new NoteSite(1);

@@ -194,14 +194,16 @@ export class Leadership {
     }
     const ownTerm = { leadershipTermId: termId, termBaseLogPosition, logPosition: NULL_VALUE };
     const next = logLeadershipTermId === termId ? undefined : (state.terms.after(logLeadershipTermId) ?? ownTerm);
+    // The stored end of a term has no checksum, unlike the start of the following one.
+    const end = next && (state.terms.find(next.leadershipTermId + 1)?.termBaseLogPosition ?? next.logPosition);
     // The last term of a winner is open until it has entered its own.
-    const isOpen = next?.logPosition === NULL_VALUE && next.leadershipTermId !== termId;
+    const isOpen = end === NULL_VALUE && next!.leadershipTermId !== termId;
     state.send(member, {
       type: 'newLeadershipTerm',
       logLeadershipTermId,
       nextLeadershipTermId: next?.leadershipTermId ?? NULL_VALUE,
       nextTermBaseLogPosition: next?.termBaseLogPosition ?? NULL_VALUE,
-      nextLogPosition: isOpen ? termBaseLogPosition : (next?.logPosition ?? NULL_VALUE),
+      nextLogPosition: isOpen ? termBaseLogPosition : (end ?? NULL_VALUE),
       leadershipTermId: termId,
       termBaseLogPosition,
       logPosition,

@@ -1,4 +1,4 @@
-import { AeronError, NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
+import { NULL_VALUE, type Procedure } from '../../../agrona/internal.ts';
 import type { RecordingDescriptor } from '../../../archive/client/mod.ts';
 import { AeronCounters } from '../../../protocol/internal.ts';
 import { ClusterAction, ClusterActionRequestDecoder, SnapshotMark, SnapshotMarkerDecoder } from '../../codecs/mod.ts';
@@ -6,7 +6,6 @@ import {
   CONSENSUS_MODULE_SERVICE_ID,
   type EntryFields,
   EntryType,
-  isValidTerm,
   type NodeStateFile,
   REPLACEMENT_ADVICE,
   RecordingLog,
@@ -50,7 +49,7 @@ interface SnapshotRequest {
  * So is one that was interrupted in its first copy: a part of the log may lack what this member had acknowledged, or end with an
  * old list of members.
  *
- * @throws ClusterError LOST_RECORDING_LOG when the archive lacks some of the data; AeronError INVALID_RECORDING_LOG
+ * @throws ClusterError LOST_RECORDING_LOG when the archive lacks some of the data
  */
 export function* restoreRecordingLog(parts: RestoreParts): Procedure<void> {
   const { context, nodeState, recordingLog, report } = parts;
@@ -63,31 +62,11 @@ export function* restoreRecordingLog(parts: RestoreParts): Procedure<void> {
       report(new ClusterEvent(`${path} was missing or empty, and was restored from the log in the archive`));
     }
   }
-  checkLastTerm(parts);
   const last = recordingLog.findLastTerm();
   if (last !== undefined && nodeState.candidateTermId() === NULL_VALUE) {
     // The file with the votes is new. Before the old one was lost, this member may have voted in the term after its
     // last one.
     nodeState.proposeMaxCandidateTermId(last.leadershipTermId + 1, 0, context.platform.clock.epochTimeMs());
-  }
-}
-
-/**
- * Entries have no checksum. With a damaged term id, a member would follow no leader of an earlier term, and could win an election with
- * an old log. Terms are entered without gaps, and only an old Java version or a tool leaves one, which then ends at a known term.
- */
-function checkLastTerm({ context, nodeState, recordingLog }: RestoreParts): void {
-  const [before, last] = recordingLog.entries
-    .filter(isValidTerm)
-    .slice(-2)
-    .map(({ leadershipTermId }) => leadershipTermId);
-  const known = nodeState.candidateTermId();
-  if (last !== undefined && last > before! + 1 && last > known && known !== NULL_VALUE) {
-    throw new AeronError(
-      'INVALID_RECORDING_LOG',
-      `${context.clusterDir}/${RecordingLog.FILE_NAME} is damaged: term ${last} follows term ${before}, and this member knows of none ` +
-        `after ${known}; delete the file, which the member then rebuilds from its archive`,
-    );
   }
 }
 

@@ -226,6 +226,16 @@ describe('the duties of a leader', () => {
     );
   });
 
+  it('announce that a term ends where the following one begins, whatever end is stored', () => {
+    const terms = [
+      { leadershipTermId: 1, termBaseLogPosition: 128, logPosition: 256 + 4096 },
+      { leadershipTermId: 2, termBaseLogPosition: 256, logPosition: 512 },
+    ];
+    const { leadership, did } = leading({ snapshotLeadershipTermId: 3, termBaseLogPosition: 512, terms });
+    leadership.onCanvassPosition(canvass(1), 5);
+    assert.match(did().join(), /nextLeadershipTermId=1 nextTermBaseLogPosition=128 nextLogPosition=256 /);
+  });
+
   it('count a member as live only while it reports positions of the live log of this term', () => {
     const { leadership, other, state } = leading();
     const isLive = [{ isCatchup: true }, { isReplaying: true }, { leadershipTermId: 0 }, {}].map((rest) => {
