@@ -54,7 +54,8 @@ export interface Entry extends EntryFields {
  *
  * All fields are little-endian. The highest bit of the type marks an invalid entry, the type -1 a removed one.
  *
- * The other entries have a checksum at 60, which upstream ignores: see `checksumOf`.
+ * Terms and snapshots have a checksum at 56, which counts only if the complement of their position in the file is at 60. Upstream
+ * ignores both, and fills the padding with what its buffer held before, which may be that of another entry.
  */
 const RECORDING_ID_OFFSET = 0;
 const LEADERSHIP_TERM_ID_OFFSET = 8;
@@ -64,7 +65,8 @@ const TIMESTAMP_OFFSET = 32;
 const SERVICE_ID_OFFSET = 40;
 export const ENTRY_TYPE_OFFSET = 44;
 const ENDPOINT_OFFSET = 48;
-const CHECKSUM_OFFSET: number = 60;
+const CHECKSUM_OFFSET: number = 56;
+const TAG_OFFSET: number = 60;
 
 export const RECORD_ALIGNMENT = 64;
 export const MAX_ENTRY_LENGTH = 4096;
@@ -73,7 +75,7 @@ export const MAX_ENDPOINT_LENGTH = MAX_ENTRY_LENGTH - ENDPOINT_OFFSET - 4;
 export const INVALID_FLAG = 0x8000_0000 | 0;
 const REMOVED = -1;
 
-const checked: AtomicBuffer = AtomicBuffer.allocate(ENDPOINT_OFFSET + 8);
+const checked: AtomicBuffer = AtomicBuffer.allocate(ENDPOINT_OFFSET);
 
 const TYPE_NAMES = ['TERM', 'SNAPSHOT', 'STANDBY_SNAPSHOT'];
 
@@ -136,43 +138,40 @@ export function encodeEntry(entry: Entry, buffer: AtomicBuffer): number {
   if (entry.archiveEndpoint !== undefined) {
     buffer.putString(ENDPOINT_OFFSET, entry.archiveEndpoint);
   } else {
-    buffer.putInt32(CHECKSUM_OFFSET, checksumOf(buffer, 0, entry.filePosition));
+    buffer.putInt32(CHECKSUM_OFFSET, checksumOf(buffer, 0));
+    buffer.putInt32(TAG_OFFSET, ~entry.filePosition);
   }
   return length;
 }
 
-/**
- * Corrects a flipped bit in the entry at a position of the file, and returns whether there was one. Any other mismatch proves nothing:
- * upstream fills the padding with what its buffer held before, which may be the checksum of another entry.
- */
-export function correctEntry(buffer: AtomicBuffer, filePosition: number): boolean {
-  const stored =
-    filePosition + RECORD_ALIGNMENT > buffer.capacity ? 0 : buffer.getInt32(filePosition + CHECKSUM_OFFSET);
-  const matches = (): boolean => checksumOf(buffer, filePosition, filePosition) === stored;
-  if (stored === 0 || matches()) {
-    return false;
+/** Compares the entry at a position of the file with its checksum, if it has one, and corrects a single flipped bit. */
+export function checkEntry(buffer: AtomicBuffer, filePosition: number): 'unchanged' | 'corrected' | 'damaged' {
+  const matches = (): boolean => checksumOf(buffer, filePosition) === buffer.getInt32(filePosition + CHECKSUM_OFFSET);
+  const isWhole = filePosition + RECORD_ALIGNMENT <= buffer.capacity;
+  if (!isWhole || buffer.getInt32(filePosition + TAG_OFFSET) !== ~filePosition || matches()) {
+    return 'unchanged';
   }
-  for (let bit = 0; bit < 8 * ENDPOINT_OFFSET; bit++) {
+  for (let bit = 0; bit < 8 * TAG_OFFSET; bit++) {
     const at = filePosition + (bit >> 3);
     buffer.u8[at]! ^= 1 << (bit & 7);
     if (matches()) {
-      return true;
+      return 'corrected';
     }
     buffer.u8[at]! ^= 1 << (bit & 7);
   }
-  return false;
+  // Upstream removes an entry in place, and a crash may interrupt the overwriting of an invalid one.
+  return buffer.getInt32(filePosition + ENTRY_TYPE_OFFSET) < 0 ? 'unchanged' : 'damaged';
 }
 
-/** The CRC-32C of an entry and its position in the file. It omits what is changed in place: the invalid flag, and the end of a term. */
-function checksumOf(buffer: AtomicBuffer, offset: number, filePosition: number): number {
+/** The CRC-32C of an entry, without what is changed in place: the invalid flag, and the end of a term. */
+function checksumOf(buffer: AtomicBuffer, offset: number): number {
   const type = buffer.getInt32(offset + ENTRY_TYPE_OFFSET) & ~INVALID_FLAG;
   checked.putBytes(0, buffer, offset, ENDPOINT_OFFSET);
   checked.putInt32(ENTRY_TYPE_OFFSET, type);
-  checked.putInt64(ENDPOINT_OFFSET, filePosition);
   if (type === EntryType.TERM) {
     checked.putInt64(LOG_POSITION_OFFSET, NULL_VALUE);
   }
-  return crc32c().compute(checked, 0, checked.capacity);
+  return crc32c().compute(checked, 0, ENDPOINT_OFFSET);
 }
 
 /** The content at a position of the file. */

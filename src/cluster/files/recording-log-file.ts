@@ -1,7 +1,7 @@
 import { AtomicBuffer } from '../../agrona/internal.ts';
 import { AeronError, type OpenFile, type Platform } from '../../platform/mod.ts';
 import {
-  correctEntry,
+  checkEntry,
   decodeEntry,
   ENTRY_TYPE_OFFSET,
   type Entry,
@@ -58,10 +58,14 @@ export class RecordingLogFile {
     this.nextEntryIndex = 0;
     this.endPosition = 0;
     while (this.endPosition < length) {
-      if (correctEntry(content, this.endPosition)) {
+      const check = checkEntry(content, this.endPosition);
+      if (check === 'corrected') {
         this.#onCorrected(content);
       }
       const decoded = decodeEntry(content, this.endPosition, this.nextEntryIndex);
+      if (check === 'damaged') {
+        throw this.#damaged(decoded.kind === 'torn' ? decoded.why : 'its checksum is wrong');
+      }
       if (decoded.kind === 'torn') {
         this.checkTorn(content, decoded.why);
         break;
@@ -137,12 +141,19 @@ export class RecordingLogFile {
     const sectorEnd = (Math.floor(this.endPosition / SECTOR_LENGTH) + 1) * SECTOR_LENGTH;
     const rest = content.u8.subarray(this.endPosition + RECORD_ALIGNMENT, sectorEnd);
     if (rest.some((byte) => byte !== 0)) {
-      throw new AeronError(
-        'INVALID_RECORDING_LOG',
-        `entry ${this.nextEntryIndex} at ${this.endPosition} of ${this.path} is damaged: ${why}; ` +
-          'delete the file, which the member then rebuilds from its archive',
-      );
+      throw this.#damaged(why);
     }
+  }
+
+  #damaged(why: string): AeronError {
+    // No member rebuilds the file of an old log that was set aside.
+    const advice = /[\\/]replaced[\\/]/.test(this.path)
+      ? 'keep the file, and read the `.rec` files of this old log with `aeron segment-inspector`'
+      : 'delete the file, which the member then rebuilds from its archive';
+    return new AeronError(
+      'INVALID_RECORDING_LOG',
+      `entry ${this.nextEntryIndex} at ${this.endPosition} of ${this.path} is damaged: ${why}; ${advice}`,
+    );
   }
 }
 

@@ -93,7 +93,7 @@ for (const version of ['1.44.1', '1.51.0']) {
       const bytes = platform.files.readWhole(`${DIR}/${RecordingLog.FILE_NAME}`);
       const withoutChecksums = Buffer.from(bytes);
       for (const { filePosition } of ours.entries.filter(({ archiveEndpoint }) => archiveEndpoint === undefined)) {
-        withoutChecksums.writeInt32LE(0, filePosition + 60);
+        withoutChecksums.writeBigInt64LE(0n, filePosition + 56);
       }
       assert.deepEqual(withoutChecksums, Buffer.from(fixture('recording.log')));
       const read = new RecordingLog(platform, DIR, false);

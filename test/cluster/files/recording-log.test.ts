@@ -451,6 +451,19 @@ describe('the file recording.log', () => {
     }
   });
 
+  it('is refused when two bits of its last term are wrong, and is not to be deleted from an old log', () => {
+    const { platform } = oneHost();
+    play(opened(platform), ['term', 'term'], () => {});
+    const bytes = platform.files.readWhole(PATH).slice();
+    bytes[64 + 8]! ^= 6;
+    platform.files.writeWhole(PATH, bytes);
+    assert.throws(() => opened(platform), /entry 1 at 64 .* is damaged: its checksum is wrong; delete the file/);
+    const old = `${DIR}/replaced/1/cluster`;
+    platform.files.makeDirectories(old);
+    platform.files.writeWhole(`${old}/recording.log`, bytes);
+    assert.throws(() => RecordingLog.read(platform, old), /keep the file, .* `aeron segment-inspector`/);
+  });
+
   it('leaves an entry of upstream as it is, although it has the checksum of a similar one', () => {
     const { platform } = oneHost();
     opened(platform).appendTerm(LOG, 0, 0, 5n);

@@ -196,7 +196,7 @@ describe('the file of a recording log', () => {
       [...endpoints, undefined],
     );
     assert.deepEqual(log.entries, read());
-    assert.deepEqual([...files.readWhole(LOG_PATH).subarray(192 + 48, -4)], Array(12).fill(0));
+    assert.deepEqual([...files.readWhole(LOG_PATH).subarray(192 + 48, -8)], Array(8).fill(0));
   });
 });
 

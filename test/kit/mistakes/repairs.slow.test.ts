@@ -179,6 +179,33 @@ describe('A damaged member', () => {
     assert(site.notesOn(damaged).live.has(notes[2]!));
   });
 
+  for (const remedy of ['copies from the leader', 'rebuilds the file once it is deleted']) {
+    it(`with a wrong term in its recording log ${remedy}`, async () => {
+      const site = new NoteSite(1);
+      const [first, ...others] = await site.begin();
+      site.stop(first);
+      await site.mustWrite();
+      const damaged = others.find((member) => !member.isLeader)!;
+      site.start(first);
+      await healed(site);
+      site.stop(damaged);
+      onMachineOf(damaged, ({ files }) => {
+        const bytes = files.readWhole('/cluster/recording.log');
+        files.writeWhole('/cluster/recording.log', bytes.with(8 - 64, bytes.at(8 - 64)! ^ 96));
+      });
+      site.start(damaged);
+      await reported(site, /recording.log is damaged: its checksum is wrong/);
+      if (remedy.startsWith('rebuilds')) {
+        site.stop(damaged);
+        onMachineOf(damaged, ({ files }) => files.remove('/cluster/recording.log'));
+        site.start(damaged);
+        await reported(site, /was restored from the log in the archive/);
+      }
+      await site.mustWrite();
+      await healed(site);
+    });
+  }
+
   it('is not asked for ever by a new member, and is repaired after that', async () => {
     const site = new NoteSite(1);
     const [leader, empty] = await site.begin();
