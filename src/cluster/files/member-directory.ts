@@ -38,7 +38,7 @@ const FILES = {
   'replay-digests': ['clusterDir', 'log'],
   /** The code of a `ClusteredService` whose results are in `results/`. */
   'replay-results': ['clusterDir', 'log'],
-  /** Exists if changed code must not apply the log up to the position in it. */
+  /** Exists if changed code must not apply the log up to the position in it. A start replaces that by 'copied' or 'alone'. */
   'needs-snapshot': ['clusterDir', 'log'],
   /** The position at which the member has stopped gracefully without a snapshot, because a quorum kept running. */
   'deferred-snapshot': ['clusterDir', 'log'],

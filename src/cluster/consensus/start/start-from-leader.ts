@@ -65,8 +65,8 @@ export function* startFromLeader(parts: StartParts): Procedure<void> {
     repair.onStartedDamaged(outcome === 'failed');
   }
   if (outcome === 'copied') {
-    // If this file remains, the service learns that there was no copy.
-    directory.replace('needs-snapshot', undefined);
+    // If the position remains in this file, the service learns that there was no copy.
+    directory.replace('needs-snapshot', facts.needsSnapshot ? 'copied' : undefined);
     yield* oldLogs.settle();
     if (isRepair) {
       const what = facts.isBehind ? 'the latest snapshot' : 'log and snapshots';

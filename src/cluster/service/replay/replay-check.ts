@@ -61,6 +61,8 @@ export class ReplayCheck {
   readonly #accepted: string | undefined;
   /** Set if this start has not copied the snapshot that the last one asked for; 'alone' if there is no other member. */
   readonly #copyOutcome: string | undefined;
+  /** Whether it has. The others may take a snapshot during every copy, so one copy has to be enough. */
+  readonly #hasCopied: boolean;
   /** The position of the last stop, if it left the snapshot to a quorum of other members. */
   readonly #deferredAt: number | undefined;
   readonly #directory: MemberDirectory;
@@ -95,7 +97,9 @@ export class ReplayCheck {
     this.#accepted = (accepted ?? environment.get(OVERRIDE_VARIABLE))?.trim();
     this.#directory = MemberDirectory.ofCluster(files, clusterDir);
     this.#isOverruled = hasUnseenResults(this.#directory);
-    this.#copyOutcome = this.#directory.read('needs-snapshot');
+    const outcome = this.#directory.read('needs-snapshot');
+    this.#hasCopied = outcome === 'copied';
+    this.#copyOutcome = this.#hasCopied ? undefined : outcome;
     this.#directory.replace('needs-snapshot', undefined);
     this.#deferredAt =
       this.#copyOutcome === 'alone' ? undefined : Number(this.#directory.read('deferred-snapshot')) || undefined;
@@ -149,7 +153,7 @@ export class ReplayCheck {
     const { isClosing, logPosition, time } = this.#cluster;
     const timeMs = timestampMs(time);
     const isMissed = this.#hasUnverified && !this.#isLive && timeMs < this.#startMs && this.#copyOutcome !== 'alone';
-    if (isMissed && typeof this.#recorded(timeMs) !== 'number') {
+    if (isMissed && !this.#hasCopied && typeof this.#recorded(timeMs) !== 'number') {
       const what = `it has missed entries before log position ${logPosition}, which other code has answered`;
       // No override helps here: this member alone would have another state.
       if (this.#copyOutcome !== undefined) {

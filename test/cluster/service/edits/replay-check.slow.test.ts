@@ -161,6 +161,20 @@ describe('a replay by changed code', () => {
     assert.equal(bank.copyCount, 1);
   });
 
+  it('copies only once, although the others take another snapshot during each copy', async () => {
+    const bank = new EditedCluster({ consensusModule: { snapshotIntervalNs: 1_000_000_000 } });
+    await bank.deposit();
+    const slow = bank.followers[0]!;
+    bank.kill([slow]);
+    bank.loadIntervalMs = 50;
+    await bank.run(1500);
+    slow.disk.set({ syncLatencyNs: 100_000_000 });
+    bank.edition = DEARER;
+    bank.start(slow);
+    await bank.run(20_000);
+    assert.deepEqual([bank.copyCount, slow.isRunning], [1, true]);
+  });
+
   it('copies that snapshot also after an accepted difference, and after an interrupted copy', async () => {
     const bank = new EditedCluster();
     await bank.deposit(2);
