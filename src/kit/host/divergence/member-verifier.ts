@@ -198,7 +198,7 @@ export class MemberVerifier implements Verifier {
       return new AeronError(
         'ANSWERS_CHANGED',
         `${subject} refuses to serve: ${what} than when clients were answered. A handler, helper, library, data file, skipped call or ` +
-          'the version of Node.js has changed, or a handler is not deterministic. The log and the snapshots are intact. Start the previous ' +
+          'the version of Node.js has changed, or a handler is not deterministic. If none of that applies, an entry may be damaged. Start the previous ' +
           'code; to change it, stop the whole cluster gracefully first (aeron cluster-tool <members> shutdown), ' +
           'or give the service a new version. If the other members already ' +
           'serve with this code, run `aeron repair` for this one. Or, to replace acknowledged ' +
