@@ -47,6 +47,11 @@ export interface RepairScenario {
 
 /** These matter only in rare combinations, so they are drawn more often. */
 const SUBTLE: readonly Harm[] = ['rollback', 'rollback', 'flipped entry', 'flipped entry without a hash'];
+/** One member copies from a damaged one. Most other circumstances prevent that, so these are also drawn with few of them. */
+const SPREADING: readonly RepairIncident[] = [
+  { harms: ['flipped entry without a hash'], circumstances: ['member behind', 'member away'] },
+  { harms: ['flipped entry', 'empty disk'], circumstances: [] },
+];
 const REFUSAL = /lacks what is committed here|have committed different logs|another log than a majority|lacks entries/;
 /** A run lasts a few minutes at most, so this many reports of one kind are retries that do not back off. */
 const MAX_REPEATS = 1000;
@@ -54,11 +59,19 @@ const FILES = ['/cluster/node-state.dat', '/cluster/recording.log', '/archive/ar
 
 export function drawRepairScenario(seed: number): RepairScenario {
   const draw = Draw.seeded(seed, 'repairs');
-  const incidents = Array.from({ length: draw.pick([1, 1, 2]) }, () => ({
+  const incidents: RepairIncident[] = Array.from({ length: draw.pick([1, 1, 2]) }, () => ({
     harms: Array.from({ length: draw.between(1, 2) }, () => draw.pick([...HARMS, ...SUBTLE])),
     circumstances: CIRCUMSTANCES.filter((each) => draw.chance(each.endsWith('disk') ? 0.2 : 0.6)),
   }));
-  return { seed, members: draw.pick([3, 3, 5]), incidents };
+  const members = draw.pick([3, 3, 5]);
+  if (draw.chance(0.25)) {
+    const { harms, circumstances } = draw.pick(SPREADING);
+    incidents[0] = {
+      harms,
+      circumstances: CIRCUMSTANCES.filter((it) => circumstances.includes(it) || draw.chance(0.15)),
+    };
+  }
+  return { seed, members, incidents };
 }
 
 /**
@@ -148,7 +161,8 @@ export class RepairRun {
     has('member behind') && this.#copies.around(() => stop(...behind));
     const [newest] = await site.mustWrite(draw.between(1, 3));
     const isUnhashed = harms.includes('flipped entry without a hash');
-    // The archive writes its hashes once a second.
+    // The archive writes its hashes once a second, but its last write always has one.
+    isUnhashed && draw.chance(0.7) && (await site.mustWrite());
     await site.pass(isUnhashed ? 30 : 1200);
     this.#crashesLeft = has('crash during the repair') ? 2 : 0;
     this.#mayHaveForked ||= isUnhashed || harms.includes('rollback');
