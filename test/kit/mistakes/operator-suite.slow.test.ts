@@ -4,6 +4,7 @@ import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { itPassesSeeds, passes } from '../../simulation/suite-seeds.ts';
 import { onMachineOf } from './note-site.ts';
 import { operatorSuite } from './operator-suite.ts';
+import { RepairRun } from './repair-run.ts';
 import { Site } from './site.ts';
 
 describe('every acknowledged call survives', () => {
@@ -49,7 +50,23 @@ describe('every acknowledged call survives', () => {
     await passes(operatorSuite, 7163227, 'fault: flipped entry', 'repair: copied');
   });
 
+  it('a purge just before an empty member replicates the log', async () => {
+    const { story } = await passes(operatorSuite, 476);
+    assert(story.some(({ text }) => /has purged the start of the log/.test(text)));
+  });
+
   it('an unreadable log without a leader, which its member reads again only after a pause', async () => {
-    await passes(operatorSuite, 7160016, 'fault: flipped entry', 'reported: REPLAY_FAILED');
+    const circumstances = [
+      'member behind',
+      'member away',
+      'purge while away',
+      'purge afterwards',
+      'full disk',
+      'crash during the repair',
+    ] as const;
+    const incidents = [{ harms: ['empty disk', 'flipped entry'], circumstances }] as const;
+    const run = new RepairRun({ seed: 7160016, members: 3, incidents }, {});
+    await run.play();
+    assert(run.site.story.visits.has('reported: REPLAY_FAILED'));
   });
 });

@@ -2,6 +2,7 @@ import { AeronError, type AtomicCounter, messageOf, NULL_VALUE, type Procedure }
 import { EntryType, type RecordingLog } from '../../files/mod.ts';
 import {
   ClusterControlToggle,
+  ClusterError,
   ClusterEvent,
   ClusterRole,
   ConsensusModuleState,
@@ -156,6 +157,15 @@ export class LogActions {
       yield* log.lists.searchTo(log.recording.recordingId, appliedPosition, appendPosition);
       return true;
     } catch (cause) {
+      if (messageOf(cause).includes('is less than recording start position')) {
+        // A first replication begins wherever the leader's recording does, and a purge may just have moved that.
+        failures.terminate(
+          'the leader has purged the start of the log that this member copied; it copies again at its next start',
+          {
+            cause: new ClusterError('FALLEN_BEHIND', 'the missing log was purged', { cause }),
+          },
+        );
+      }
       failures.report(
         new ClusterEvent(`this member could not read its log, and lets others lead: ${messageOf(cause)}`, { cause }),
       );
