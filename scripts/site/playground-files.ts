@@ -24,7 +24,7 @@ const withoutDescriptions: Plugin = {
 
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
- * those options: credentials, event logs, name resolvers, loss injection, other flow and congestion control, extensions,
+ * those options: credentials, event logs, tracing, name resolvers, loss injection, other flow and congestion control, extensions,
  * `retention` and `snapshotOnStop`. Nor does the playground run effects, imports or history tools, follow tables, or switch to a
  * second version. Its services have neither Zod nor a thread of their own, and the kit's offers are not watched.
  */
@@ -79,6 +79,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'switch/state-shape.ts': ['withoutUnusedFields'],
   'table/zod-tests.ts': ['FieldTests', 'fieldTestsOf'],
   'table/zod-shortcut.ts': ['ZodShortcut'],
+  'tracing/call-span.ts': ['CallSpan', 'startCallSpan'],
 };
 
 const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, names]) => ({
@@ -109,6 +110,15 @@ const withoutReplayMerge: Plugin = {
   },
 };
 
+/** Only tests enforce these rules. */
+const withoutWindowsFileRules: Plugin = {
+  name: 'without-windows-file-rules',
+  transform: {
+    filter: { id: /\/windows-file-rules\.ts$/ },
+    handler: (code) => code.replace(/^(export class WindowsFileRules)\b.*?^\}$/ms, '$1 { static ifEnforced() {} }'),
+  },
+};
+
 /** The code with which the playground begins. */
 export function exampleSource(): string {
   return readFileSync(join(ROOT, 'playground', 'example.ts'), 'utf8');
@@ -127,7 +137,7 @@ export async function playgroundFiles(): Promise<Files> {
       input: join(SIMULATION, 'worker.ts'),
       transform,
       treeshake,
-      plugins: [withoutDescriptions, withoutUnreachable, withoutReplayMerge],
+      plugins: [withoutDescriptions, withoutUnreachable, withoutReplayMerge, withoutWindowsFileRules],
     }),
     bundle({ input: join(SIMULATION, 'strip-types.ts'), transform }, 'stripper'),
   ]);
