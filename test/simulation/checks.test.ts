@@ -91,7 +91,8 @@ describe('the comparison of the disks of simulated members', () => {
       assert.throws(compare, isLog(name) ? /the log at 0 differs: member-0 has/ : /the snapshot of service .* differs/);
       flipBit(b, `/archive/${name}`, 50);
     }
-    // The position at which the first term begins.
+    // The position at which the first term begins, and the tag without which its checksum does not count.
+    flipBit(b, '/cluster/recording.log', 60);
     flipBit(b, '/cluster/recording.log', 16);
     assert.throws(compare, /term 0 begins at 0 in the log, and member-1 lists 1/);
   });

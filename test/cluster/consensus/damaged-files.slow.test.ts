@@ -28,6 +28,12 @@ function change(path: string, how: (bytes: Uint8Array) => Uint8Array): Damage {
   return (files) => files.writeWhole(path, how(files.readWhole(path).slice()));
 }
 
+/** Flips a bit in an entry of the recording log that has no checksum, as Java and earlier versions write them. */
+function flipUnchecked(offset: number, bit: number): Damage {
+  const end = offset - (offset % ENTRY) + ENTRY;
+  return change(RECORDING_LOG, (bytes) => bytes.with(offset, bytes[offset]! ^ (1 << bit)).fill(0, end - 8, end));
+}
+
 function flip(path: string, offset: number, bit = 0): Damage {
   return change(path, (bytes) => bytes.with(offset, bytes[offset]! ^ (1 << bit)));
 }
@@ -150,18 +156,15 @@ const TABLE: readonly (readonly [string, Damage, Outcome])[] = [
   ['a damaged journal of the catalog', flip('/archive/archive.catalog.journal', 9), 'sound'],
   ['a bit in the mark file of the archive', flip('/archive/archive-mark.dat', 200), 'sound'],
   ['a bit in the mark file of the consensus module', flip('/cluster/cluster-mark.dat', 200), 'sound'],
-  [
-    'a bit in the position of a snapshot in the recording log',
-    flip(RECORDING_LOG, 4 * ENTRY + LOG_POSITION, 5),
-    'repaired',
-  ],
-  ['a bit in the recording of a snapshot in the recording log', flip(RECORDING_LOG, 4 * ENTRY, 4), 'repaired'],
+  ['a bit in the position of a snapshot in the recording log', flipUnchecked(4 * ENTRY + LOG_POSITION, 5), 'repaired'],
+  ['a bit in the recording of a snapshot in the recording log', flipUnchecked(4 * ENTRY, 4), 'repaired'],
   [
     'a bit in the type of an entry of the recording log',
-    flip(RECORDING_LOG, ENTRY + ENTRY_TYPE, 4),
+    flipUnchecked(ENTRY + ENTRY_TYPE, 4),
     /is damaged.*delete the file/,
   ],
-  ['a bit in the beginning of a term in the recording log', flip(RECORDING_LOG, TERM_BASE, 5), 'sound'],
+  ['a bit in the beginning of a term in the recording log', flipUnchecked(TERM_BASE, 5), 'sound'],
+  ['a bit that the checksum of the recording log corrects', flip(RECORDING_LOG, 4 * ENTRY + LOG_POSITION, 5), 'sound'],
   ['an old copy of the recording log', cut(RECORDING_LOG, 3 * ENTRY), 'sound'],
   ['a recording log that is missing', remove(RECORDING_LOG), 'sound'],
   ['a file of votes that is zeros', zero(NODE_STATE, 0), /is damaged.*run `aeron repair` for this one/],
