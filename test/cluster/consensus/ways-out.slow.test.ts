@@ -96,9 +96,12 @@ const STOPS: Readonly<Record<string, Stop>> = {
     alone: ['a restore'],
     ofThree: ['an empty directory'],
   },
-  'a recording.log with a term without a recording': {
+  'a recording.log with a term without a recording and without a checksum': {
     damage: ({ files }) =>
-      files.writeWhole('/cluster/recording.log', files.readWhole('/cluster/recording.log').slice().fill(0xff, 0, 8)),
+      files.writeWhole(
+        '/cluster/recording.log',
+        files.readWhole('/cluster/recording.log').slice().fill(0xff, 0, 8).fill(0, 56, 64),
+      ),
     error: /invalid recordingId=-1/,
     alone: ['a restore'],
     ofThree: ['an empty directory'],
