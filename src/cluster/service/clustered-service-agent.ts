@@ -300,9 +300,19 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     this.aeronInvoker.invoke();
     this.checkAeron();
     this.checkCommitPosition();
+    this.checkCaughtUp();
     const nowMs = this.resources.platform.clock.epochTimeMs();
     this.resources.markFile.keepAlive(nowMs);
     return true;
+  }
+
+  private checkCaughtUp(): void {
+    const { cluster, commitPosition } = this;
+    const onCaughtUp = commitPosition && cluster.onCaughtUp;
+    if (onCaughtUp !== undefined && commitPosition!.isReached(this.logAdapter.image, this.reachedPosition)) {
+      cluster.onCaughtUp = undefined;
+      onCaughtUp();
+    }
   }
 
   private checkAeron(): void {

@@ -70,7 +70,7 @@ export class ReplayCheck {
   readonly #bootId: string;
   readonly #startMs: number;
   #note: Note;
-  readonly #mayHaveLostRecords: boolean;
+  #mayHaveLostRecords: boolean;
   /** Whether the journal has results that the other members have overruled, and no client has seen. */
   readonly #isOverruled: boolean;
   #acceptedAt: number | undefined;
@@ -110,6 +110,9 @@ export class ReplayCheck {
     this.#startMs = clock.epochTimeMs();
     this.#note = readNote(this.#directory) ?? { code, exactFrom: 0 };
     this.#mayHaveLostRecords = (this.#note.bootId ?? this.#bootId) !== this.#bootId;
+    if (this.#mayHaveLostRecords && this.#note.code === code) {
+      cluster.onCaughtUp = () => unguarded(() => this.#onRecordedAgain());
+    }
   }
 
   /** @throws AgentTerminationError if the snapshot that changed code cannot load is older than the last stop */
@@ -183,6 +186,14 @@ export class ReplayCheck {
     if (this.#isNoted) {
       this.#journal.syncAll();
       this.#write({ code: this.#code, exactFrom: this.#note.exactFrom });
+    }
+  }
+
+  /** The times of entries may not show that: there may be no new one, or this member's clock may be ahead. */
+  #onRecordedAgain(): void {
+    if (!this.#isNoted) {
+      this.#write({ ...this.#note, bootId: this.#bootId });
+      this.#mayHaveLostRecords = false;
     }
   }
 

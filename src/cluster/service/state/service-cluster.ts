@@ -52,6 +52,8 @@ export class ServiceCluster implements Cluster {
   copyState: (() => CopiedState | undefined) | undefined;
   /** See `restWhen`. */
   isAtRest: (() => boolean) | undefined;
+  /** Called once, when this service first has applied all that the cluster has committed, as a follower. */
+  onCaughtUp: (() => void) | undefined;
   /** See `reportUnhealthy`. */
   readonly health = new ServiceHealth();
   /** See `acceptReads`; undefined in a replay. */

@@ -135,6 +135,20 @@ describe('a replay by changed code', () => {
     await assertServesItsPast(bank);
   });
 
+  it('is not refused after a power cut if the previous code has caught up, although no call was newer than its start', async () => {
+    const bank = new EditedCluster();
+    await bank.deposit(2);
+    await bank.run(200);
+    const [member] = bank.followers;
+    member!.kill();
+    member!.host.crash({ unsynced: 'lost' });
+    await bank.startAll(FIRST);
+    member!.kill();
+    await bank.deposit(2);
+    await bank.startAll(edited({}));
+    await assertServesItsPast(bank);
+  });
+
   it('lets a member that refuses join others that serve, once it has an empty directory', async () => {
     const bank = new EditedCluster();
     await bank.deposit(2);
