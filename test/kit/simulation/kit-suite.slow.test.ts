@@ -13,6 +13,10 @@ describe('a service of the kit under faults does what its model does', () => {
     await passes(kitSuite, 24, 'timer: waits at MEMORY_FULL', 'timer: waits at STATE_TOO_LARGE', 'timer: retried');
   });
 
+  it('in a log that is upgraded before its first call', async () => {
+    await passes(kitSuite, 7181024, 'fault: rollout', 'fault: memory full');
+  });
+
   it('through a failover, with a state that reaches its limit', async () => {
     await passes(kitSuite, 39, 'fault: kill', 'outcome: STATE_TOO_LARGE');
   });

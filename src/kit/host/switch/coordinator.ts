@@ -172,7 +172,7 @@ export class Coordinator {
     }
     const { format } = upgrade.core;
     const isNewestKnown = (others?.knownFormat ?? NEWEST_FORMAT) >= NEWEST_FORMAT;
-    if (stage === 'agreed' && hasRule(format, 'tables') && format < NEWEST_FORMAT && isNewestKnown) {
+    if (stage === 'agreed' && (hasRule(format, 'tables') || upgrade.isNew) && format < NEWEST_FORMAT && isNewestKnown) {
       // The next code may use what only the newest format can do.
       this.#offerNewestFormat(nowMs);
       return;
