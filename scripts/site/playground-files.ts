@@ -56,6 +56,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'clients/session-events.ts': ['SessionEvents'],
   'flow-control/min-multicast-flow-control.ts': ['MinMulticastFlowControl'],
   'flow-control/tagged-multicast-flow-control.ts': ['TaggedMulticastFlowControl'],
+  'administration/erase-session.ts': ['EraseSession'],
   'member/stop-snapshot.ts': ['StopSnapshot'],
   'replicated/missing-offers.ts': ['watchOffers'],
   'client/effect-runner.ts': ['EffectRunner'],
