@@ -241,9 +241,12 @@ export class ConsensusCore {
     return thisMember.hasRoom ? 'take' : 'hold';
   }
 
-  /** Whether this leader has to take a snapshot, because the log since the last one has become too long or too old. */
+  /**
+   * Whether this leader has to take a snapshot, because the log since the last one has become too long or too old. During a transfer,
+   * that is left to the successor.
+   */
   get isSnapshotDue(): boolean {
-    return this.#snapshots.isDue;
+    return this.#snapshots.isDue && !this.#handOver.isUnderWay;
   }
 
   /**

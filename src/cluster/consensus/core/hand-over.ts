@@ -1,4 +1,4 @@
-import { formatDuration, NULL_VALUE } from '../../../agrona/internal.ts';
+import { formatDuration, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ChangeEnded } from './actions.ts';
 import { MAX_SUCCESSOR_LAG_NS, NORMAL_BACKLOG_NS } from './backlogs.ts';
@@ -8,6 +8,9 @@ import { Fitness } from './health-reports.ts';
 
 /** Says why a member takes no part in changes. */
 export const IS_STATIC = "is one of Java's, or of an earlier version";
+
+/** How long a transfer waits for a snapshot, if `leaderHeartbeatTimeoutNs` is shorter. */
+const SNAPSHOT_WAIT_NS: number = 10 * SECOND_NS;
 
 type Phase = 'catching up' | 'pausing' | 'draining' | 'electing';
 
@@ -19,7 +22,8 @@ type Phase = 'catching up' | 'pausing' | 'draining' | 'electing';
  *     a successor    clients    the log     the successor asks
  *     is close       stop       stands      for votes at once
  *
- * When that has not happened within `leaderHeartbeatTimeoutNs`, the leader continues. The transfer has succeeded once the
+ * When that has not happened within `leaderHeartbeatTimeoutNs`, counted from the end of a snapshot, the leader continues.
+ * The transfer has succeeded once the
  * successor has committed an entry: followers complete their election earlier, while it can still step down for a late service.
  */
 export class HandOver {
@@ -28,6 +32,7 @@ export class HandOver {
   /** The member that was asked for; undefined for any. */
   #named: ClusterMember | undefined = undefined;
   #deadlineNs = 0;
+  #startNs: number = 0;
   /** The commit position at the request. Clients do not wait for a member that lacks even that. */
   #startPosition = 0;
   /** The end of the log when the leader stepped down. */
@@ -65,6 +70,7 @@ export class HandOver {
       this.#status = status;
       this.#named = state.member(memberId);
       this.#deadlineNs = state.nowNs + state.config.leaderHeartbeatTimeoutNs;
+      this.#startNs = state.nowNs;
       this.#startPosition = state.commitPosition;
     }
   }
@@ -105,6 +111,10 @@ export class HandOver {
       return false;
     }
     const isActive = state.moduleState === ConsensusModuleState.ACTIVE;
+    if (this.#phase === 'catching up' && state.moduleState === ConsensusModuleState.SNAPSHOT) {
+      const laterNs = Math.min(state.nowNs + state.config.leaderHeartbeatTimeoutNs, this.#startNs + SNAPSHOT_WAIT_NS);
+      this.#deadlineNs = Math.max(this.#deadlineNs, laterNs);
+    }
     if (state.nowNs >= this.#deadlineNs) {
       this.#giveUp(isActive);
     } else if (isActive && this.#phase === 'catching up' && this.#successorAt(this.#startPosition) !== undefined) {
@@ -162,7 +172,7 @@ export class HandOver {
     const within = `within ${formatDuration(state.config.leaderHeartbeatTimeoutNs)} (leaderHeartbeatTimeoutNs)`;
     const why = isActive
       ? `${who} caught up ${within}: check that it runs, and that its disk has space`
-      : `it was busy with a snapshot, or suspended, and was not free ${within}: try again later`;
+      : `it was busy with a snapshot, or suspended, and was not free after ${formatDuration(this.#deadlineNs - this.#startNs)}: try again later`;
     state.endChange('REFUSED', `member ${state.thisMember.id} continues to lead, because ${why}`);
   }
 

@@ -286,6 +286,27 @@ describe('a leader', () => {
     member.tick.earlySnapshotLength = TERM_END;
     assert.equal(member.run().core.isSnapshotDue, true);
   });
+
+  it('begins no snapshot by itself during a transfer', () => {
+    const member = leader().step({ type: 'handOver', memberId: -1 });
+    member.tick.earlySnapshotLength = TERM_END;
+    assert.equal(member.run().core.isSnapshotDue, false);
+  });
+
+  it('lets a transfer wait for a snapshot, for up to 10 s', () => {
+    const outcomeAfter = (snapshotMs: number) => {
+      const member = leader({ config: { leaderHeartbeatTimeoutNs: 1e9 } }).step({ type: 'handOver', memberId: -1 });
+      member.tick.moduleState = ConsensusModuleState.SNAPSHOT;
+      member.run(snapshotMs, ...followersAt(TERM_END));
+      member.tick.moduleState = ConsensusModuleState.ACTIVE;
+      return member
+        .run(20, ...followersAt(TERM_END))
+        .did(/pauseClients|status=/)
+        .join();
+    };
+    assert.match(outcomeAfter(9000), /^pauseClients$/);
+    assert.match(outcomeAfter(11_000), /REFUSED.*busy with a snapshot.* after 10s/);
+  });
 });
 
 const add = (memberId: number, endpoints = endpointsAt(memberId)) =>
