@@ -20,6 +20,7 @@ class BusyCluster extends ThreeMembers {
   readonly slowness = [1, 1, 1, 1, 1];
   readonly services: TextService[];
   isLoaded = true;
+  call = CALL;
 
   private constructor(memberCount: number) {
     const services: TextService[] = [];
@@ -58,7 +59,7 @@ class BusyCluster extends ThreeMembers {
 
   #offer(): void {
     if (this.isLoaded) {
-      this.client.session.offer(CALL);
+      this.client.session.offer(this.call);
       this.world.after(COST_NS / 2, () => this.#offer());
     }
   }
@@ -106,9 +107,12 @@ class BusyCluster extends ThreeMembers {
   }
 }
 
-function viewOf({ host }: SimulatedMember) {
-  return new Observer(host.process('tool').platform, { directories: ['/cluster'] }).observe().members[0]!;
+function observe({ host }: SimulatedMember) {
+  return new Observer(host.process('tool').platform, { directories: ['/cluster', '/archive'] }).observe();
 }
+
+const viewOf = (member: SimulatedMember) => observe(member).members[0]!;
+const snapshotsOf = (member: SimulatedMember) => viewOf(member).log.filter(({ type }) => type === 'snapshot');
 
 function assertWithin(value: number, min: number, max: number): void {
   assert(value >= min && value <= max, `${value} is from ${min} to ${max}`);
@@ -125,8 +129,33 @@ describe('A follower whose service lags', () => {
     assertWithin(busy.lagOf(first), 5, 13);
     assert(second.takeSnapshot());
     await busy.converge(first, second);
-    const snapshotsOf = (member: SimulatedMember) => viewOf(member).log.filter(({ type }) => type === 'snapshot');
     assert.equal(snapshotsOf(first)[0]!.logPosition, snapshotsOf(second)[0]!.logPosition);
+  });
+
+  it('skips a snapshot in its backlog when the leader dies, and takes the next one', async () => {
+    const { busy, leader, first, second } = await BusyCluster.start();
+    await busy.fallBehind(first, 12);
+    assert(leader.takeSnapshot());
+    await busy.settle(SECOND_NS);
+    assertWithin(await busy.failOver(leader), 0, 3);
+    await busy.converge(first, second);
+    assert.deepEqual(snapshotsOf(first), []);
+    assert(second.takeSnapshot());
+    await busy.settle();
+    assert.equal(snapshotsOf(first)[0]!.logPosition, snapshotsOf(second).at(-1)!.logPosition);
+    assert.equal(observe(first).archives[0]!.recordingCount, 3, 'the log, and the two parts of one snapshot');
+  });
+
+  it('skips a snapshot that would keep it from receiving the log, if there is no majority without it', async () => {
+    const { busy, leader, first, second } = await BusyCluster.start();
+    await busy.fallBehind(first, 60);
+    await busy.failOver(leader);
+    busy.call = AtomicBuffer.ofString(`echo ${'x'.repeat(2000)}`);
+    assert(second.takeSnapshot());
+    const [startPosition, startSum] = [second.commitPosition!, busy.services[second.id]!.sum];
+    await busy.until(() => second.commitPosition! > startPosition + 160 * 1024);
+    assert(busy.services[first.id]!.sum < startSum, 'its service has yet to reach the snapshot');
+    await busy.converge(first, second);
   });
 
   it('passes its log on if only it has all of it', async () => {

@@ -53,6 +53,9 @@ const COMPLAINTS: Readonly<Record<number, string>> = {
 /** How a leader treats new work. */
 export type Intake = 'take' | 'hold' | 'refuse';
 
+/** Whether a member follows a leader, or has lost the last one. It is 'other' while it starts, leads or terminates. */
+export type LeaderContact = 'following' | 'lost' | 'other';
+
 /** The end of a member's log, as far as this member knows it. */
 export interface LogReport {
   readonly logTermId: number;
@@ -128,6 +131,7 @@ export class ConsensusCore {
   #pausedNs = 0;
   /** Whether a vote was written since the last step. */
   #hasSynced = false;
+  #hasLeaderEnded: boolean = false;
 
   /** @throws AeronError when `memberId` is not among the members */
   constructor(config: ConsensusConfig, recovered: RecoveredState) {
@@ -198,6 +202,13 @@ export class ConsensusCore {
 
   get isInElection(): boolean {
     return this.#election !== undefined;
+  }
+
+  get leaderContact(): LeaderContact {
+    if (this.#state.leader === undefined || this.#state.isLeader || this.#termination.isRequested) {
+      return 'other';
+    }
+    return this.isInElection || this.#hasLeaderEnded || this.#followership.isLeaderSilent() ? 'lost' : 'following';
   }
 
   /** Whether this member takes part in no election until its disk has space. */
@@ -812,6 +823,7 @@ export class ConsensusCore {
     this.#followership.updatePosition(state.appendPosition, false);
     state.commit.advanceTo(tick.logPosition);
     this.#handOver.onFollowing(this.leaderMemberId);
+    this.#hasLeaderEnded = this.#followership.hasLeaderEnded(tick);
     if (!state.isActiveOrSuspended) {
       return;
     }
@@ -825,7 +837,7 @@ export class ConsensusCore {
       this.#enterElection('the leader hands over');
     } else if (this.#followership.isLeaderSilent()) {
       this.#enterElection('leader heartbeat timeout');
-    } else if (this.#followership.hasLeaderEnded(tick)) {
+    } else if (this.#hasLeaderEnded) {
       // The process of the leader has ended. Upstream notices that after the heartbeat timeout.
       this.#enterElection('leader has ended: nothing listens at its consensus endpoint', true);
     }

@@ -69,7 +69,7 @@ export class LogHandler implements LogListener, SnapshotListener {
    */
   onReplayClusterAction(
     leadershipTermId: number,
-    _logPosition: number,
+    logPosition: number,
     _timestamp: bigint,
     action: ClusterAction,
     flags: number,
@@ -83,7 +83,7 @@ export class LogHandler implements LogListener, SnapshotListener {
       action === ClusterAction.SNAPSHOT &&
       (flags === ClusterActionFlags.DEFAULT || context.snapshotsInBackground)
     ) {
-      snapshots.begin('ReplayClusterAction.SNAPSHOT', leadershipTermId);
+      snapshots.beginFromLog(leadershipTermId, logPosition);
     }
   }
 

@@ -106,7 +106,9 @@ export class ServiceHandler implements ServiceListener {
       return;
     }
     try {
-      services.onAck(serviceId, { ackId, logPosition, relevantId });
+      if (!services.onAck(serviceId, { ackId, logPosition, relevantId })) {
+        return;
+      }
     } catch (error) {
       report(error);
       return;

@@ -5,7 +5,7 @@ import { ClusterRole } from '../../protocol/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { ActionExecutor } from '../core/action-queue.ts';
 import type { ClusterMember } from '../core/cluster-member.ts';
-import type { ConsensusCore, Intake, LogReport } from '../core/consensus-core.ts';
+import type { ConsensusCore, Intake, LeaderContact, LogReport } from '../core/consensus-core.ts';
 import type { ConsensusEvent } from '../core/events.ts';
 import type { Health } from '../core/health.ts';
 import type { MemberView } from './member-view.ts';
@@ -117,6 +117,10 @@ export class MemberCore implements MemberView {
 
   get isInElection(): boolean {
     return this.#core?.isInElection ?? true;
+  }
+
+  get leaderContact(): LeaderContact {
+    return this.#core?.leaderContact ?? 'other';
   }
 
   /** See `ConsensusCore.isAwaitingRoom`. */

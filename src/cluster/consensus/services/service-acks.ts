@@ -21,14 +21,19 @@ export class ServiceAcks {
   /** The number that the next ack of each service must have. */
   readonly #nextIds: number[];
   #supersededPosition = NULL_VALUE;
+  /** For each service, the positions whose ack is to be ignored when it arrives. */
+  readonly #unwanted: Map<number, (ack: ServiceAck) => void>[];
+  /** These stay in their queues, to keep the order. */
+  readonly #ignored: WeakSet<ServiceAck> = new WeakSet();
 
   constructor(serviceCount: number) {
     this.#queues = Array.from({ length: serviceCount }, () => []);
     this.#nextIds = new Array<number>(serviceCount).fill(0);
+    this.#unwanted = this.#queues.map(() => new Map());
   }
 
-  /** Adds the ack of a service. @throws ClusterError UNKNOWN_SERVICE */
-  add(serviceId: number, ack: ServiceAck): void {
+  /** Adds the ack of a service. Returns false if it is ignored. @throws ClusterError UNKNOWN_SERVICE */
+  add(serviceId: number, ack: ServiceAck): boolean {
     const queue = this.#queues[serviceId];
     if (queue === undefined) {
       throw new ClusterError(
@@ -37,6 +42,37 @@ export class ServiceAcks {
       );
     }
     queue.push(ack);
+    return this.#isWanted(serviceId, ack);
+  }
+
+  /** Passes the first ack of each service for a position to `onAck` instead of a request, whether it has arrived or not. */
+  ignore(logPosition: number, onAck: (ack: ServiceAck) => void): void {
+    this.#queues.forEach((queue, serviceId) => {
+      this.#unwanted[serviceId]!.set(logPosition, onAck);
+      for (const ack of [...queue]) {
+        this.#isWanted(serviceId, ack);
+      }
+    });
+  }
+
+  #isWanted(serviceId: number, ack: ServiceAck): boolean {
+    const unwanted = this.#unwanted[serviceId]!;
+    const onAck = unwanted.get(ack.logPosition);
+    if (onAck !== undefined) {
+      unwanted.delete(ack.logPosition);
+      this.#ignored.add(ack);
+      onAck(ack);
+    }
+    this.#dropIgnored(serviceId);
+    return onAck === undefined;
+  }
+
+  #dropIgnored(serviceId: number): void {
+    const queue = this.#queues[serviceId]!;
+    while (queue.length > 0 && this.#ignored.has(queue[0]!)) {
+      this.#nextIds[serviceId]!++;
+      queue.shift();
+    }
   }
 
   /**
@@ -98,6 +134,8 @@ export class ServiceAcks {
 
   #takeFirst(serviceId: number): ServiceAck {
     this.#nextIds[serviceId]!++;
-    return this.#queues[serviceId]!.shift()!;
+    const ack = this.#queues[serviceId]!.shift()!;
+    this.#dropIgnored(serviceId);
+    return ack;
   }
 }

@@ -71,15 +71,23 @@ export class Services {
     }
   }
 
-  /** Called when a service has sent an ack. @throws ClusterError DUPLICATE_SERVICE, UNKNOWN_SERVICE */
-  onAck(serviceId: number, ack: ServiceAck): void {
+  /**
+   * Called when a service has sent an ack. Returns false if it is ignored.
+   * @throws ClusterError DUPLICATE_SERVICE, UNKNOWN_SERVICE
+   */
+  onAck(serviceId: number, ack: ServiceAck): boolean {
     if (ack.ackId === 0 && (this.#clientIds[serviceId] ?? NULL_VALUE) !== NULL_VALUE) {
       throw new ClusterError(
         'DUPLICATE_SERVICE',
         `initial ack already received from service: possible duplicate serviceId=${serviceId}; give each service its own`,
       );
     }
-    this.#acks.add(serviceId, ack);
+    return this.#acks.add(serviceId, ack);
+  }
+
+  /** See `ServiceAcks.ignore`. */
+  ignoreAcks(logPosition: number, onAck: (ack: ServiceAck) => void): void {
+    this.#acks.ignore(logPosition, onAck);
   }
 
   /**

@@ -24,6 +24,7 @@ import { Services } from '../services/services.ts';
 import { discardSnapshots, recordSnapshot } from '../snapshots/record-snapshot.ts';
 import { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 import { SnapshotTaker } from '../snapshots/snapshot-taker.ts';
+import { SnapshotWait } from '../snapshots/snapshot-wait.ts';
 import type { MemberConnections } from '../start/member-connections.ts';
 import type { ClientSide } from './client-side.ts';
 
@@ -68,6 +69,7 @@ export class LogSide {
   readonly #core: MemberCore;
   readonly #commitPosition: AtomicCounter;
   readonly #proxy: ServiceProxy;
+  readonly #snapshotWait: SnapshotWait;
   readonly #consensusModuleAdapter: ConsensusModuleAdapter;
 
   constructor(base: MemberBase, resources: Resources, connections: MemberConnections, parts: LogSideParts) {
@@ -167,6 +169,7 @@ export class LogSide {
       listener: this.handler,
       procedures,
     });
+    this.#snapshotWait = new SnapshotWait(core, this.log);
   }
 
   /** Reads the messages of services. */
@@ -188,6 +191,11 @@ export class LogSide {
       if (fragments === 0 && !log.isReplaying && log.adapter.isImageClosed) {
         step({ type: 'logImageClosed', isEndOfStream: log.adapter.isEndOfStream });
       }
+    }
+    // After the log was read, so that the core finds the member active.
+    if (this.snapshots.canSkip && this.#snapshotWait.holdsCluster(nowNs)) {
+      this.snapshots.skip();
+      workCount++;
     }
     return workCount;
   }

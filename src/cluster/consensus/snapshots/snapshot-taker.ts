@@ -75,6 +75,8 @@ export class SnapshotTaker {
    * The position at which the leader terminates the cluster after this snapshot; undefined when the cluster continues.
    */
   #terminationPosition: number | undefined;
+  /** The position of the request, if this member has read it from the log and has not appended it. */
+  #skippablePosition: number = NULL_VALUE;
   /** The snapshot that copies of the services are taking. */
   #later: { readonly at: SnapshotAt; readonly open: OpenSnapshot } | undefined;
 
@@ -92,6 +94,7 @@ export class SnapshotTaker {
     const { duration, state, view } = this.#p;
     this.#leadershipTermId = leadershipTermId;
     this.#terminationPosition = terminationPosition;
+    this.#skippablePosition = NULL_VALUE;
     state.set(ConsensusModuleState.SNAPSHOT, reason);
     duration.begin(view.nowNs);
   }
@@ -99,6 +102,26 @@ export class SnapshotTaker {
   /** Whether copies of the services are still taking the last snapshot. */
   get isUnfinished(): boolean {
     return this.#later !== undefined;
+  }
+
+  beginFromLog(leadershipTermId: number, logPosition: number): void {
+    this.begin('ReplayClusterAction.SNAPSHOT', leadershipTermId);
+    this.#skippablePosition = logPosition;
+  }
+
+  get canSkip(): boolean {
+    return this.#p.state.is(ConsensusModuleState.SNAPSHOT) && !this.#isAcked && this.#skippablePosition !== NULL_VALUE;
+  }
+
+  /** Continues without this snapshot. The services still take theirs, whose recordings are then deleted. */
+  skip(): void {
+    const { background, discard, failures, services, sessions, state } = this.#p;
+    failures.report(
+      new ClusterEvent('this member skips a snapshot, because its services lag and the cluster needs it'),
+    );
+    services.ignoreAcks(this.#skippablePosition, ({ relevantId }) => background.add(discard([relevantId])));
+    sessions.updateTimeOfLastActivity();
+    state.set(ConsensusModuleState.ACTIVE, 'snapshot skipped');
   }
 
   /** Called when the leadership ends. Cancels everything that this member has begun as the leader. */

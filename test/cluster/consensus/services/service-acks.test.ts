@@ -31,6 +31,24 @@ describe('acks of services', () => {
     assert.throws(() => acks.hasReached(64), { code: 'ACK_OUT_OF_SEQUENCE', message: /expected \[ackId=1/ });
   });
 
+  it('of a skipped snapshot complete no request, whether they arrive before or after the skip', () => {
+    const acks = new ServiceAcks(2);
+    const discarded: number[] = [];
+    acks.add(0, ack(0, 32));
+    acks.add(0, ack(1, 64, 10));
+    acks.ignore(64, ({ relevantId }) => discarded.push(relevantId));
+    assert.deepEqual(
+      [ack(0, 32), ack(1, 64, 11), ack(2, 64)].map((each) => acks.add(1, each)),
+      [true, false, true],
+    );
+    assert.deepEqual(discarded, [10, 11]);
+    assert(acks.hasReached(32));
+    acks.take();
+    assert.equal(acks.hasReached(64), false);
+    acks.add(0, ack(2, 64));
+    assert(acks.hasReached(64));
+  });
+
   it('are refused from an unknown service', () => {
     assert.throws(() => new ServiceAcks(1).add(1, ack(0, 0, 0)), {
       code: 'UNKNOWN_SERVICE',
