@@ -17,7 +17,8 @@ interface Limit {
   readonly image: Image;
   position: number;
   allowance: number;
-  endNs: number;
+  /** Undefined until the limit is first announced. */
+  endNs: number | undefined;
 }
 
 /**
@@ -37,7 +38,7 @@ export class IngressLimits {
 
   onHeld(session: ClusterSession, image: Image): void {
     if (this.#admission.isOverloaded && this.#hasQueue(session) && !this.#limits.has(session)) {
-      this.#limits.set(session, { image, position: image.position, allowance: 0, endNs: 0 });
+      this.#limits.set(session, { image, position: image.position, allowance: 0, endNs: undefined });
     }
   }
 
@@ -57,7 +58,7 @@ export class IngressLimits {
       limit.allowance = limit.allowance * (hasQueue ? decay : GROWTH) + image.position - limit.position;
       limit.allowance = Math.min(limit.allowance, image.termBufferLength);
       limit.position = image.position;
-      limit.endNs = hasQueue ? nowNs + DURATION_NS : limit.endNs;
+      limit.endNs = hasQueue || limit.endNs === undefined ? nowNs + DURATION_NS : limit.endNs;
       const durationNs = Math.max(0, limit.endNs - nowNs);
       this.#egress.limit(
         session,

@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { IngressLimits } from '../../../../src/cluster/consensus/clients/ingress-limits.ts';
+
+const MS = 1_000_000;
+
+it('A limit lasts a second, even if the queue has gone before its first announcement', () => {
+  let waitedNs = 50 * MS;
+  const durationsMs: number[] = [];
+  const limits = new IngressLimits({ isOverloaded: true, waitedNs: () => waitedNs } as never, {
+    limit: (_session, _termId, _sessionId, _position, durationNs) => void durationsMs.push(durationNs / MS),
+  });
+  limits.onHeld({ isOpen: true } as never, { position: 64, termBufferLength: 65_536 } as never);
+  waitedNs = 0;
+  for (let nowMs = 500; nowMs <= 2500; nowMs += 500) {
+    limits.poll(nowMs * MS, 0);
+  }
+  assert.deepEqual(durationsMs, [1000, 500, 0]);
+});
