@@ -161,7 +161,7 @@ function commandsOf(program: string): string[] {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-  const commands = [...help().matchAll(/^ {2}([a-z][a-z-]+(?:, [a-z-]+)*) {2,}/gm)].flatMap(([, names]) =>
+  const commands = [...help('help').matchAll(/^ {2}([a-z][a-z-]+(?:, [a-z-]+)*) {2,}/gm)].flatMap(([, names]) =>
     names!.split(', '),
   );
   return sorted(

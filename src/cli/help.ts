@@ -5,8 +5,8 @@ import { packageInfo } from './package-info.ts';
 
 const EXIT_CODES = '0: done; 1: an error, which is on the standard error';
 
-/** Formats the list of all commands: the common ones, and then the others in their groups. */
-export function usage(commands: readonly Command[]): string {
+/** Formats the list of the common commands and, if it is to be complete, of the others in their groups. */
+export function usage(commands: readonly Command[], isComplete: boolean): string {
   const section = (heading: string, listed: readonly Command[]): string =>
     [`${heading}:`, ...table(listed.map(({ names, summary }) => [names.join(', '), summary]))].join('\n');
   const common = COMMON.flatMap((name) => commands.filter(({ names }) => names[0] === name));
@@ -16,8 +16,8 @@ export function usage(commands: readonly Command[]): string {
     'usage: aeron <command> ...',
     section('Common commands', common),
     'Commands use the cluster of `aeron dev`, unless you name one with --target.',
-    ...Object.entries(GROUPS).map(([group, heading]) => section(heading, othersIn(group))),
-    '`aeron <command> --help` says what a command takes.',
+    ...(isComplete ? Object.entries(GROUPS).map(([group, heading]) => section(heading, othersIn(group))) : []),
+    `\`aeron <command> --help\` says what a command takes.${isComplete ? '' : ' `aeron help` lists all commands.'}`,
   ].join('\n\n');
 }
 

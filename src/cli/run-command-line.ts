@@ -19,7 +19,7 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
   const isForHelp = args[0] === 'help' || args[1] === 'help' || args.some(isHelp);
   const [name, ...rest] = isForHelp ? args.filter((word) => word !== 'help' && !isHelp(word)) : args;
   if (name === undefined) {
-    console.log(usage(COMMANDS));
+    console.log(usage(COMMANDS, args[0] === 'help'));
     return 0;
   }
   const command = COMMANDS.find(({ names }) => names.includes(name));

@@ -64,12 +64,13 @@ const WITHOUT_DETAILS =
   /^(new|releases|error-stat|loss-stat|backlog-stat|segment-inspector|archive-tool|cluster-tool|verify-determinism|sbe|completion|version)$/;
 
 describe('the help of aeron', () => {
-  it('lists each command once, and the common ones first', async (context) => {
+  it('lists the common commands first, and as `aeron help` each command once', async (context) => {
     const shell = new Shell(context);
     for (const line of ['', 'help', '-?']) {
       const listed = (await shell.lines(line)).flatMap((text) => /^ {2}([\w-]+)/.exec(text)?.[1] ?? []);
       assert.equal(listed.slice(0, 10).join(' '), 'new dev call target deploy rollback members history backup restore');
-      assert.deepEqual(listed.sort(), COMMANDS.map(({ names }) => names[0]).sort());
+      const expected = line === 'help' ? COMMANDS.map(({ names }) => names[0]) : listed.slice(0, 10);
+      assert.deepEqual(listed.sort(), expected.sort());
     }
   });
 

@@ -17,7 +17,7 @@ describe('The aeron command line', () => {
   const aeron = (...words: string[]) => aeronWith(process.env, ...words);
 
   it('lists its commands, and prints their help texts', () => {
-    const { status, stdout } = aeron();
+    const { status, stdout } = aeron('help');
     assert.equal(status, 0);
     const commands = [...stdout.matchAll(/^ {2}([\w-]+)/gm)].map(([, name]) => name!);
     assert.ok(commands.includes('media-driver') && commands.includes('cluster-tool'), stdout);
@@ -30,6 +30,14 @@ describe('The aeron command line', () => {
       );
       assert.equal(help.stderr, '');
     }
+  });
+
+  it('fits its help on one screen, and says how to list the rest', () => {
+    const { status, stdout } = aeron('--help');
+    assert.equal(status, 0);
+    assert(stdout.split('\n').length <= 24, stdout);
+    assert.match(stdout, /^ {2}deploy .*`aeron help` lists all commands/ms);
+    assert.equal(aeron().stdout, stdout);
   });
 
   it('lists the commands in groups, the ten most common first', () => {
