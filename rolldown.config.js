@@ -92,9 +92,11 @@ const code = {
     chunkFileNames: nameOfChunk,
     // Texts that no code reads. Only programs that import them from 'aeron-ts/platform' load this file.
     codeSplitting: { groups: [{ name: 'error-codes', test: pathPattern('/platform/error-codes\\.ts$') }] },
-    // Node.js would scan doc comments at each start, and keep them in each thread. Declarations and source maps have them.
+    // Node.js would scan doc comments at each start, and keep them in each thread. Declarations and `src` have them.
     comments: { jsdoc: false },
     sourcemap: true,
+    // The package ships `src`, to which the maps point.
+    sourcemapExcludeSources: true,
     banner: licencesOf,
   },
   logLevel: 'warn',
