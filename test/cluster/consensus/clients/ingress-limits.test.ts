@@ -8,7 +8,7 @@ it('A limit lasts a second, even if the queue has gone before its first announce
   let waitedNs = 50 * MS;
   const durationsMs: number[] = [];
   const limits = new IngressLimits({ isOverloaded: true, waitedNs: () => waitedNs } as never, {
-    limit: (_session, _termId, _sessionId, _position, durationNs) => void durationsMs.push(durationNs / MS),
+    limit: (_session, _termId, _sessionId, _position, durationNs) => durationsMs.push(durationNs / MS) > 0,
   });
   limits.onHeld({ isOpen: true } as never, { position: 64, termBufferLength: 65_536 } as never);
   waitedNs = 0;
