@@ -34,10 +34,9 @@ export class BulkJob {
     return this.#answered === this.#sent;
   }
 
-  /** The unanswered requests that a tight loop has sent before its session could get a limit, or while its leader was blocked. */
+  /** The unanswered requests that were sent while a blocked leader let the limit expire, or by a tight loop before the first limit. */
   get burstCount(): number {
-    const { ignoresLimits, intervalNs } = this.#scenario;
-    return ignoresLimits || intervalNs > 0 ? 0 : Math.max(0, (this.#burst?.lastSent ?? 0) - this.#answered);
+    return this.#scenario.ignoresLimits ? 0 : Math.max(0, (this.#burst?.lastSent ?? 0) - this.#answered);
   }
 
   /** Returns the number of requests that were sent. */
@@ -57,7 +56,8 @@ export class BulkJob {
     if (this.#progress?.termId !== termId || this.#progress.answered !== this.#answered) {
       this.#progress = { termId, answered: this.#answered, timeNs: nowNs };
     }
-    const isUnlimited = nowNs < this.#burst.endNs || nowNs - this.#progress.timeNs > LIMIT_EXPIRY_NS;
+    const isUnlimited =
+      (intervalNs === 0 && nowNs < this.#burst.endNs) || nowNs - this.#progress.timeNs > LIMIT_EXPIRY_NS;
     if (isUnlimited && this.#sent > before) {
       this.#burst.lastSent = this.#sent;
     }
