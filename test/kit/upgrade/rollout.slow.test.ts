@@ -14,7 +14,9 @@ import { consoleBlocks, patternOf } from '../../samples/console-blocks.ts';
 import type { ledger } from './ledger.ts';
 
 const PATIENCE_MS = 120_000;
-const guide = readFileSync(join(ROOT, 'docs/operate/updates.md'), 'utf8');
+const guide = ['operate/updates.md', 'reference/code-changes.md']
+  .map((page) => readFileSync(join(ROOT, 'docs', page), 'utf8'))
+  .join('\n');
 const fileOf = (module: string) => fileURLToPath(new URL(`./${module}.js`, import.meta.url));
 
 describe('aeron rollout', () => {
@@ -90,7 +92,7 @@ describe('aeron rollout', () => {
     ]);
   });
 
-  it('upgrades a secured cluster under load, as docs/operate/updates.md says', async () => {
+  it('upgrades a secured cluster under load, as the manual says', async () => {
     await Promise.all([0, 1, 2].map(supervise));
     await using client = await connect<typeof ledger>({ members, version: 2, credentials: keys.pathOf('client') });
     let isOver = false;

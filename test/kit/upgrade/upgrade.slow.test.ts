@@ -13,7 +13,9 @@ import { serve } from '../bundled-serve.ts';
 import { ledger } from './ledger.ts';
 import { ledger1 } from './ledger-1.ts';
 
-const guide = readFileSync(join(ROOT, 'docs/operate/updates.md'), 'utf8').split('## Upgrade without releases')[1]!;
+const guide = readFileSync(join(ROOT, 'docs/reference/code-changes.md'), 'utf8').split(
+  '## Upgrade without releases',
+)[1]!;
 const alone = { ...ledger, previous: undefined };
 
 describe('The ledger', () => {
@@ -31,7 +33,7 @@ describe('The ledger', () => {
     }));
 });
 
-describe('"Upgrade without releases" in docs/operate/updates.md', () => {
+describe('"Upgrade without releases" in docs/reference/code-changes.md', () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-upgrade-'));
   after(() => rmSync(directory, { recursive: true, force: true }));
   const run = async ({ command, output }: Pick<ConsoleBlock, 'command' | 'output'>) => {
