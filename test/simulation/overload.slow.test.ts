@@ -29,5 +29,9 @@ describe('A simulated cluster that is offered more than it can do', () => {
     await passes(overloadSuite, 8810008, 'fault: busy', 'fault: transfer');
   });
 
+  it('admits no burst after a long, cheap message while a follower lags', async () => {
+    await passes(overloadSuite, 7184039, 'fault: leader dies while a follower lags');
+  });
+
   itPassesSeeds(overloadSuite, 3, ['fault: follower restarts']);
 });

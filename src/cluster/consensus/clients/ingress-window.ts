@@ -44,6 +44,8 @@ export class IngressWindow {
   #rateShare = 1;
   #roomNs = QUEUE_NS;
   #pacedUntilNs = 0;
+  /** A lagging follower lengthens the commit delay too. That is no distance, and earns no trust. */
+  #noTrustUntilNs: number = Number.NEGATIVE_INFINITY;
   #admitted = 0;
   #admittedNs = 0;
   #applied = 0;
@@ -82,7 +84,11 @@ export class IngressWindow {
     this.#provenCount =
       (this.#provenCount + appliedCount) / (1 + Math.abs(nowNs - this.#nowNs) / (PROOF_NS + 2 * delayNs));
     const longDelayNs = Math.max(0, Math.min(this.#usualDelayNs, this.#shortestDelayNs ?? 0) - SHORT_DELAY_NS);
-    this.#maxCount = TRUSTED_COUNT + longDelayNs / TRUST_INTERVAL_NS + this.#provenCount;
+    if (progress.rateShare < 1) {
+      this.#noTrustUntilNs = nowNs + MAX_COMMIT_DELAY_NS;
+    }
+    const distanceCount = nowNs < this.#noTrustUntilNs ? 0 : longDelayNs / TRUST_INTERVAL_NS;
+    this.#maxCount = TRUSTED_COUNT + distanceCount + this.#provenCount;
     this.#roomNs = QUEUE_NS + delayNs - (admitted - applied) * nsPerByte;
     this.#pacedUntilNs = Math.max(progress.rateShare < 1 ? this.#pacedUntilNs : -Infinity, nowNs - QUEUE_NS);
     this.#applied = applied;
