@@ -23,8 +23,8 @@ type Phase = 'catching up' | 'pausing' | 'draining' | 'electing';
  *     is close       stop       stands      for votes at once
  *
  * When that has not happened within `leaderHeartbeatTimeoutNs`, counted from the end of a snapshot, the leader continues.
- * The transfer has succeeded once the
- * successor has committed an entry: followers complete their election earlier, while it can still step down for a late service.
+ * The transfer has succeeded once the successor has committed an entry: followers complete their election earlier, while it can
+ * still step down for a late service.
  */
 export class HandOver {
   readonly #state: CoreState;
