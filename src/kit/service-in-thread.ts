@@ -98,7 +98,8 @@ export default async function loadKitService(
   });
   const copies: ServiceThread = {
     runWithin: isFollowingDebugger() ? watchdog() : runWithin,
-    openCopy: (isBackground) => new ServiceCopy({ service: service(), archiveDir, clusterDir }, isBackground),
+    openCopy: (isBackground) =>
+      new ServiceCopy({ service: service(), archiveDir, clusterDir, isExpendable: true }, isBackground),
     get hasRoomForCopy() {
       return heap.hasRoomForCopy;
     },

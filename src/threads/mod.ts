@@ -21,6 +21,7 @@ export { DirectOutput } from './direct-output.ts';
 export { exitProcess } from './exit.ts';
 export { heap } from './heap.ts';
 export { keepLoopsInterruptible, runWithin } from './interruptible.ts';
+export { monitorBudget } from './memory-budget.ts';
 export { findMemoryLimit, MEMORY_LIMIT_VARIABLE, parseMemoryLimit } from './memory-limit.ts';
 export { moduleUrl } from './module-url.ts';
 export { type Properties, type Property, withProperties } from './properties.ts';

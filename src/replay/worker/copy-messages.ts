@@ -8,6 +8,8 @@ export interface CopiedMember {
   readonly service: ServiceModule;
   readonly archiveDir: string;
   readonly clusterDir: string;
+  /** Whether the member can serve without the copy, which is then ended before the process runs out of memory. */
+  readonly isExpendable?: boolean;
 }
 
 /** The data that the thread of a copy receives when it starts. */

@@ -9,7 +9,7 @@
  */
 import { workerData } from 'node:worker_threads';
 import { releaseFreePages, Thread, threadFile } from '../../platform/native/internal.ts';
-import { type CrossingError, monitorGrowth } from '../../threads/mod.ts';
+import { type CrossingError, describeError, monitorBudget, monitorGrowth } from '../../threads/mod.ts';
 import {
   buffersIn,
   CopyWord,
@@ -42,6 +42,17 @@ function open(id: number, data: ToCopy): void {
   const words = new Int32Array(data.control);
   const thread = new Thread(threadFile('copy-thread.js', import.meta.url), { workerData: data, name: 'copy' });
   copies.set(id, { thread, words });
+  const relay = (message: FromCopy<CrossingError>): void => {
+    if (copies.has(id)) {
+      port.postMessage({ id, message } satisfies FromSupervisor, buffersIn(message));
+      Atomics.add(words, CopyWord.MESSAGES, 1);
+    }
+  };
+  const onFull = (error: Error): void => {
+    void thread.terminate();
+    relay({ kind: 'failed', errors: [describeError(error)] });
+  };
+  const stopBudget = data.member.isExpendable ? monitorBudget(onFull) : undefined;
   let stopMonitor: (() => void) | undefined;
   thread.on('message', (message: FromCopy<CrossingError>) => {
     stopMonitor?.();
@@ -49,14 +60,12 @@ function open(id: number, data: ToCopy): void {
       message.kind === 'begins' && message.rss !== undefined
         ? monitorGrowth(message.rss, () => void thread.terminate())
         : undefined;
-    if (copies.has(id)) {
-      port.postMessage({ id, message } satisfies FromSupervisor, buffersIn(message));
-      Atomics.add(words, CopyWord.MESSAGES, 1);
-    }
+    relay(message);
   });
   thread.on('error', () => {}); // The exit follows, which the member reports.
   thread.once('exit', () => {
     stopMonitor?.();
+    stopBudget?.();
     Atomics.store(words, CopyWord.HAS_ENDED, 1);
     releaseFreePages();
   });

@@ -154,7 +154,10 @@ export class Trial {
     } catch (error) {
       this.#written.close();
       if (!AeronError.hasCode(error, 'COPY_DIFFERS')) {
-        this.result = { failure: switchFailure(`the copy that tried it has exited: ${messageOf(error)}`) };
+        const what = AeronError.hasCode(error, 'MEMORY_FULL')
+          ? 'its trial needs more memory than the leader has'
+          : 'the copy that tried it has exited';
+        this.result = { failure: switchFailure(`${what}: ${messageOf(error)}`) };
       } else if (this.deploy === undefined) {
         // The module has changed on disk, so only this thread has the old code. Before a first deploy, that is normal.
         this.#p.report(error);
