@@ -24,6 +24,8 @@ import { defaultPlatform, type Platform } from '../platform/mod.ts';
 const CHUNK_LENGTH = 7 * 1024;
 const MAX_POLL_MS = 100;
 const MAX_ATTEMPTS = 5;
+/** One failover in a trial may be chance. After a second one, the trial is the likely cause. */
+const MAX_INTERRUPTED_TRIALS = 2;
 /** How often a deploy asks for the log format of releases, at intervals of `MAX_POLL_MS`. */
 const FORMAT_POLLS = 150;
 
@@ -216,7 +218,7 @@ class Deploy {
 
   async run(dryRun: boolean): Promise<void> {
     const { bytes = new Uint8Array() } = this.#target;
-    for (let attempt = 1; ; attempt++) {
+    for (let attempt = 1, trials = 0; ; attempt++) {
       try {
         const id = await this.#begin(dryRun, bytes.length);
         // No code leaves this process before the leader has confirmed that the cluster is secured.
@@ -227,6 +229,7 @@ class Deploy {
             send(this.#client, { kind: 'chunk', id, offset, bytes: bytes.slice(offset, offset + CHUNK_LENGTH) }),
           ),
         );
+        trials++;
         return await this.#until(id, (stage) => stage === undefined);
       } catch (error) {
         const report = reportIn(error);
@@ -234,7 +237,15 @@ class Deploy {
           await this.#confirm(report);
           return dryRun ? undefined : this.run(false);
         }
-        if (attempt === MAX_ATTEMPTS || !AeronError.hasCode(error, 'DEPLOY_INTERRUPTED')) {
+        const isInterrupted = AeronError.hasCode(error, 'DEPLOY_INTERRUPTED');
+        if (isInterrupted && trials === MAX_INTERRUPTED_TRIALS) {
+          throw new AeronError(
+            'DEPLOY_INTERRUPTED',
+            `two trials of ${nameOfRelease(this.#target.hash)} were interrupted, so the trial may be what ends the leader. The previous ` +
+              'code keeps serving. Before you deploy again, check in the logs of the members whether they have crashed or run out of memory',
+          );
+        }
+        if (attempt === MAX_ATTEMPTS || !isInterrupted) {
           if (MISSING_EXPORT.test(Object(error).message)) {
             this.#plan.onProgress?.(
               'The leader runs an earlier aeron-ts, which lacks this function. Upgrade all members first.',

@@ -253,7 +253,7 @@ export const ERROR_CODES = {
   ],
   DEPLOY_INTERRUPTED: [
     'Failovers or a stalled upload have interrupted a deploy. The previous code keeps serving.',
-    'Deploy again.',
+    'Deploy again. If two trials were interrupted, first check whether they have crashed the leaders.',
   ],
   DEPLOY_IN_PROGRESS: [
     'Another deploy is running, or has completed since this one began.',

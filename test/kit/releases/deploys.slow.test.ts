@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { callerOf } from '../../../src/kit/client/mod.ts';
 import { RELEASE_CALL } from '../../../src/kit/host/mod.ts';
+import { Switch } from '../../../src/kit/host/switch/switch.ts';
 import { MEMBER } from '../../security/keys.ts';
 import { feesRelease } from './fees.ts';
 import { releaseSite } from './release-site.ts';
@@ -82,6 +83,29 @@ describe('A deploy', () => {
       await agree();
     });
   });
+
+  for (const deadlyTrials of [1, 5]) {
+    it(`is repeated only once if its first ${deadlyTrials} trials end the leader`, (test) => {
+      const { site, open, agree } = releaseSite();
+      return site.play(async () => {
+        const { client, deploy } = await open();
+        await client.pay();
+        const ended = new Set<Switch>();
+        test.mock.method(Switch.prototype, 'checkRows', function (this: Switch) {
+          if (!ended.has(this) && ended.size < deadlyTrials) {
+            const leader = site.cluster.leader!;
+            ended.add(this);
+            site.beside(site.sleep(0).then(() => site.restart(leader)));
+          }
+          return !ended.has(this);
+        });
+        const outcome = await deploy(feesRelease(2)).then(() => 'deployed', String);
+        assert.match(outcome, deadlyTrials === 1 ? /^deployed$/ : /two trials .* were interrupted/);
+        assert.deepEqual([ended.size, (await client.pay()).fee], deadlyTrials === 1 ? [1, 2] : [2, 1]);
+        await agree();
+      });
+    });
+  }
 
   it('can be rolled back to a stored release, unless a migration has run', () => {
     const { site, open } = releaseSite({ members: 1 });
