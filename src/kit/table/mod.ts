@@ -6,7 +6,7 @@
  *     table.ts, types.ts   what users declare
  *     views.ts             the methods that handlers call, with range.ts, scan.ts, range-delete.ts and declarations.ts
  *     store.ts             rows and their indexes, with change.ts, row-codec.ts and keys.ts
- *     row-schema.ts        validation, with zod-shortcut.ts and zod-tests.ts
+ *     row-schema.ts        validation, with zod-shortcut.ts, zod-tests.ts and same-schema.ts
  *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
  *     differences.ts       the rows in which two tables differ
  *     state-tables.ts      copying, storing and redefining the tables of a state
@@ -21,6 +21,7 @@ export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export type { Span } from './range.ts';
 export type { Row } from './row-codec.ts';
 export { checkStoredRow } from './row-schema.ts';
+export { acceptsSameRows } from './same-schema.ts';
 export type { TableAccess } from './scan.ts';
 export {
   copyState,

@@ -9,8 +9,8 @@
 /** True only if Zod accepts the value and returns an equal one. False says nothing: Zod itself then decides. */
 type Test = (value: unknown) => boolean;
 
-interface Part {
-  readonly _zod?: { readonly def?: Definition };
+export interface Part {
+  readonly _zod?: { readonly def?: Definition; readonly version?: object };
 }
 
 /** Which of these exist depends on `type` or `check`. */
@@ -31,6 +31,7 @@ interface Definition {
   readonly length: number;
   readonly value: number | bigint;
   readonly inclusive: boolean;
+  readonly coerce?: boolean;
 }
 
 /** A subclass from another library may parse differently than its definition says. */
@@ -103,7 +104,8 @@ function need(isKnown: boolean): void {
   }
 }
 
-function definitionOf(part: Part): Definition {
+/** @throws for a class that is not listed */
+export function definitionOf(part: Part): Definition {
   need(OWN_CLASS.test(part.constructor.name));
   return part._zod!.def!;
 }

@@ -2,7 +2,15 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { guarded, inTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, isHidden } from '../../definition/mod.ts';
 import { propertyStep, show } from '../../encoding/mod.ts';
-import { checkStoredRow, type Key, type Page, type Row, type TableStore, tablesIn } from '../../table/mod.ts';
+import {
+  acceptsSameRows,
+  checkStoredRow,
+  type Key,
+  type Page,
+  type Row,
+  type TableStore,
+  tablesIn,
+} from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
 import { withRemedy } from './state-shape.ts';
@@ -11,7 +19,7 @@ import { withRemedy } from './state-shape.ts';
  * Checks the rows of tables against the schemas of the next code, without a pause that grows with the tables:
  *
  *     small tables, and pages that a migration has written   `rowProblems`, in the trial and again in the pause
- *     all other pages                                        `RowScan`, after the trial, while calls continue
+ *     all other pages, unless their schema is the same       `RowScan`, after the trial, while calls continue
  *     rows written since the trial began                     `WrittenRows`, in batches, and the last ones in the pause
  */
 const MAX_SMALL_LENGTH = 64 * 1024;
@@ -47,10 +55,12 @@ export class RowScan {
     const owners = ownersOfPages(old);
     this.#old = old;
     this.#next = next.service;
-    this.#tables = Array.from(next.state.tables.values(), (store) => ({
-      store,
-      pages: pagesOf(store).filter((page) => owners.has(page)),
-    }));
+    this.#tables = Array.from(next.state.tables.values(), (store) => {
+      const changed = new Set(
+        [...old.state.tables.values()].filter(({ schema }) => !acceptsSameRows(schema, store.schema)),
+      );
+      return { store, pages: pagesOf(store).filter((page) => changed.has(owners.get(page)!)) };
+    });
   }
 
   get isDone(): boolean {
