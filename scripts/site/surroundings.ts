@@ -53,6 +53,7 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
   'docs/aeron/cluster-client.md': {
     names: {
       options: "Record<'aeronDirectoryName' | 'ingressChannel' | 'egressChannel', string>",
+      client: `${AERON}.ClusterClient`,
       buffer: `${AERON}.AtomicBuffer`,
       length: 'number',
       answerTo: '(challenge: Uint8Array) => Uint8Array',
@@ -70,8 +71,6 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
   },
   'docs/concepts/failover.md': {
     names: {
-      options: NODE_OPTIONS,
-      clientOptions: "import('aeron-ts/cluster').ClusterClientOptions",
       client: `${AERON}.ClusterClient`,
       message: 'string',
     },
@@ -101,7 +100,9 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
     folder: 'test/kit',
     within: { 'hold:': "defineService({ name: 'shop', state: () => ({}), commands: { … } });" },
   },
-  'docs/aeron/launching.md': { names: { options: NODE_OPTIONS } },
+  'docs/reference/components.md': {
+    names: { options: NODE_OPTIONS, clientOptions: "import('aeron-ts/cluster').ClusterClientOptions" },
+  },
   'docs/build/testing.md': { folder: 'test/kit' },
 };
 
