@@ -56,7 +56,7 @@ export {
   rethrowingErrorHandler,
 } from './errors/error-handler.ts';
 export * as ErrorLogDescriptor from './errors/error-log-descriptor.ts';
-export { describeErrorLog, errorsIn, saveExistingErrors } from './errors/error-log-file.ts';
+export { describeErrorLog, dropOldErrorFiles, errorsIn, saveExistingErrors } from './errors/error-log-file.ts';
 export * as ErrorLogReader from './errors/error-log-reader.ts';
 export { formatError, messageOf, withoutNumbers } from './errors/format-error.ts';
 export { describeLine, LOG_LEVELS, logLevelOf } from './errors/log-lines.ts';

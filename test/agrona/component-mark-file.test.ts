@@ -261,6 +261,23 @@ describe('the mark file of a component', () => {
     });
   }
 
+  it('keeps the first and the latest saved errors of a crash loop, and those of other components', () => {
+    const { world, platform } = machine();
+    const other = 'old-0-1970-01-01-00-00-00-000+0000-error.log';
+    platform.files.writeWhole(`/tmp/${other}`, new Uint8Array());
+    for (let run = 0; run <= 120; run++) {
+      const file = Component.claim(platform).ready();
+      file.newErrorHandler(platform.clock, assert.fail, () => {})(`run ${run}`);
+      file.signalTerminated();
+      file.close();
+      world.advance(1e6);
+    }
+    const names = platform.files.list('/tmp').filter((name) => name.endsWith('-error.log'));
+    const runOf = (name: string) =>
+      /run (\d+)/.exec(Buffer.from(platform.files.readWhole(`/tmp/${name}`)).toString())?.[1];
+    assert.deepEqual(names.sort().map(runOf), [undefined, '0', ...Array.from({ length: 99 }, (_, i) => `${21 + i}`)]);
+  });
+
   it('is found through a link only while it is in another directory', () => {
     const { platform } = machine();
     ensureMarkFileLink(platform, '/tmp', './a//b/../c', 'link');

@@ -1,4 +1,11 @@
-import { AeronError, errorsIn, forOption, printableLines, utcDateTime } from '../../agrona/internal.ts';
+import {
+  AeronError,
+  dropOldErrorFiles,
+  errorsIn,
+  forOption,
+  printableLines,
+  utcDateTime,
+} from '../../agrona/internal.ts';
 import type { Platform } from '../../platform/mod.ts';
 import { CncFile, CommonContext } from '../../protocol/internal.ts';
 import { DRIVER_OPTIONS } from '../driver-options.ts';
@@ -58,6 +65,7 @@ function saveErrors({ platform, aeronDirectoryName, logger }: DriverDirectoryOpt
   try {
     platform.files.writeWhole(path, new TextEncoder().encode(lines.join('\n')));
     logger(`WARNING: Existing errors saved to: ${path}`);
+    dropOldErrorFiles(platform, path);
   } catch (error) {
     // The driver can start without the saved errors. The disk may be full, and the old directory is about to be
     // deleted.
