@@ -105,6 +105,9 @@ describe('an overloaded cluster answers in time, and recovers', () => {
         throw await response.json();
       }
     });
+    // The last call may still be in flight, and its real timer would keep the process alive.
+    await service.world.settleUntil(() => false, 100 * MS);
+    await handle.drain();
   });
 
   it('for a plain client', async () => {
