@@ -33,5 +33,9 @@ describe('A simulated cluster that is offered more than it can do', () => {
     await passes(overloadSuite, 7184039, 'fault: leader dies while a follower lags');
   });
 
+  it('drains the burst of a job whose first leader has died before its first limit', async () => {
+    await passes(overloadSuite, 7187076, 'fault: follower loses its disk');
+  });
+
   itPassesSeeds(overloadSuite, 3, ['fault: follower restarts']);
 });

@@ -44,7 +44,8 @@ export class BulkJob {
     const { intervalNs, length } = this.#scenario;
     const before = this.#sent;
     const next = (): string => `${this.#name}${BULK_MARK}${this.#sent + 1} get bulk `.padEnd(length, 'x');
-    if (this.#burst?.cluster !== cluster || nowNs - this.#dueNs > SECOND_NS) {
+    const termId = cluster.leadershipTermId;
+    if (this.#burst?.cluster !== cluster || nowNs - this.#dueNs > SECOND_NS || this.#hasMissedFirstLimit(termId)) {
       this.#burst = { cluster, endNs: nowNs + BURST_NS, lastSent: before };
     }
     this.#dueNs = Math.max(this.#dueNs, nowNs - MAX_OVERDUE_NS);
@@ -52,7 +53,6 @@ export class BulkJob {
       this.#dueNs += intervalNs;
       this.#sent++;
     }
-    const termId = cluster.leadershipTermId;
     if (this.#progress?.termId !== termId || this.#progress.answered !== this.#answered) {
       this.#progress = { termId, answered: this.#answered, timeNs: nowNs };
     }
@@ -66,6 +66,11 @@ export class BulkJob {
 
   onAnswer(id: string): void {
     this.#answered = Math.max(this.#answered, Number(id.split(BULK_MARK)[1]));
+  }
+
+  /** Whether the last leader has ended before it could announce a limit. The client then has no reason to start slowly. */
+  #hasMissedFirstLimit(termId: number): boolean {
+    return this.#progress?.termId !== termId && this.#progress!.timeNs < this.#burst!.endNs;
   }
 
   #offer(cluster: AeronCluster, text: string): boolean {
