@@ -100,6 +100,17 @@ describe('docs/aeron/migrating-from-java.md', () => {
     }
   }
 
+  /** As in Java, a member that has just started names itself until it has joined the leader. */
+  async function agreedLeader(): Promise<JavaMember> {
+    for (const deadline = Date.now() + PATIENCE_MS; ; await sleep(500)) {
+      const ids = await Promise.all(cluster.members.map(leaderSeenBy));
+      if (ids[0]! >= 0 && new Set(ids).size === 1) {
+        return cluster.members[ids[0]!]!;
+      }
+      assert(Date.now() < deadline, `the members name the leaders ${ids}`);
+    }
+  }
+
   it('says that a log without snapshots and replies proves little, and finds a field that the snapshot omits', async () => {
     const unproven = await verify('state');
     assert.match(
@@ -179,7 +190,7 @@ describe('docs/aeron/migrating-from-java.md', () => {
         await untilLeader(member);
         await untilServed();
       }
-      const leader = cluster.members[await leaderSeenBy(cluster.members[2]!)]!;
+      const leader = await agreedLeader();
       await leader.ourTool('snapshot');
       await running[leader.id]!.kill('SIGKILL');
       await untilServed();
