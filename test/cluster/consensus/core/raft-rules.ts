@@ -62,11 +62,11 @@ export class RaftRules {
     const { core, id } = node;
     const termId = this.#termIds.get(node) ?? Infinity;
     const isNewer = (other: number) => other > termId && newestTermOf(event as ConsensusMessage) < MAX_MISSED_TERMS;
+    // A quorum that complains about a leader ignores its claims, which is no worse than losing them.
+    const isHeard = (senderId: number) => senderId !== id && !core.health.rejects(senderId);
     if (
-      (event.type === 'requestVote' && event.candidateMemberId !== id && isNewer(event.candidateTermId)) ||
-      (event.type === 'commitPosition' &&
-        isNewer(event.leadershipTermId) &&
-        !core.health.rejects(event.leaderMemberId)) ||
+      (event.type === 'requestVote' && isHeard(event.candidateMemberId) && isNewer(event.candidateTermId)) ||
+      (event.type === 'commitPosition' && isHeard(event.leaderMemberId) && isNewer(event.leadershipTermId)) ||
       (event.type === 'canvassPosition' && isNewer(event.logLeadershipTermId) && this.#isWinnerFor(node, event))
     ) {
       assert.ok(
