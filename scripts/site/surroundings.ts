@@ -56,7 +56,6 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       client: `${AERON}.ClusterClient`,
       buffer: `${AERON}.AtomicBuffer`,
       length: 'number',
-      answerTo: '(challenge: Uint8Array) => Uint8Array',
     },
   },
   'docs/concepts/determinism.md': {
