@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 // Loaded before each test file of `npm test`, whose runs repeat: what fails, fails again. Other seeds look for new faults.
 fc.configureGlobal({ seed: Number(process.env['PROPERTY_SEED'] ?? 1) });

@@ -48,7 +48,7 @@ export { checkNumber, type SessionOptions } from './connection/session-options.t
 export { ConsensusModule } from './consensus-module.ts';
 export { ownDirectory } from './directory-owner.ts';
 export type { LaunchSettings } from './launch-settings.ts';
-export { type LogFields, type Logger, type LogOptions, logTargetOf, newLog, warnTo } from './log.ts';
+export { type LogFields, type Logger, type LogOptions, logTargetOf, newLog } from './log.ts';
 export { MediaDriver } from './media-driver.ts';
 export { loadRepair } from './member/auto-repair.ts';
 export { dataIn } from './member/member-data.ts';
@@ -61,7 +61,6 @@ export { retentionOf } from './member/retention.ts';
 export { type ServeMemberOptions, serveMember } from './member/serve-member.ts';
 export type { MemberNode, ServedMember } from './member/served-member.ts';
 export { endpointsOf, parseMembers } from './member-addresses.ts';
-export { monitorMember } from './member-monitor.ts';
 export { startMonitorServer } from './monitor-server.ts';
 export { LaunchedNode } from './node.ts';
 export type { NodeParts, NodeThreads } from './node-parts.ts';
@@ -72,6 +71,5 @@ setDefaultPlatform(nativePlatform);
 
 export { acceptCallsWhileBusy, callBusyThread } from '../threads/mod.ts';
 export { loadAuthenticator } from './authenticator-module.ts';
-export { catchupChannelFor, withNetworkDefaults } from './network-defaults.ts';
 export { abandonNode } from './thread/abandon-node.ts';
 export { borrowSocket } from './thread/borrow-socket.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError, AtomicBuffer } from '../../src/agrona/mod.ts';
 
 const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
@@ -14,9 +14,9 @@ const throwsCode = (action: () => unknown, code: string) =>
   assert.throws(action, (error) => AeronError.is(error) && error.code === code);
 
 describe('AtomicBuffer', () => {
-  it('reads every safe integer as it was written, by any method', () => {
+  it('reads every safe integer as it was written, by any method', async () => {
     const buffer = AtomicBuffer.allocate(16);
-    fc.assert(
+    await fc.assert(
       fc.property(safeLong, (value) => {
         for (const put of ['putInt64', 'putInt64Release'] as const) {
           buffer[put](8, value);
@@ -29,9 +29,9 @@ describe('AtomicBuffer', () => {
     );
   });
 
-  it('reads every 64-bit value as a bigint, and as a number when that is exact', () => {
+  it('reads every 64-bit value as a bigint, and as a number when that is exact', async () => {
     const buffer = AtomicBuffer.allocate(8);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(anyLong, fc.constantFrom(2n ** 53n, -(2n ** 53n), 2n ** 63n - 1n)), (value) => {
         buffer.putBigInt64Release(0, value);
         assert.equal(buffer.getBigInt64Volatile(0), value);
@@ -45,10 +45,10 @@ describe('AtomicBuffer', () => {
     );
   });
 
-  it('adds to a 64-bit value with a carry between its halves', () => {
+  it('adds to a 64-bit value with a carry between its halves', async () => {
     const buffer = AtomicBuffer.allocate(8);
     const half = fc.integer({ min: -(2 ** 52) + 1, max: 2 ** 52 - 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(half, half, (start, delta) => {
         buffer.putInt64Release(0, start);
         assert.equal(buffer.getAndAddInt64(0, delta), start);
@@ -57,9 +57,9 @@ describe('AtomicBuffer', () => {
     );
   });
 
-  it('compare-and-set changes a 64-bit value only when it is the expected one', () => {
+  it('compare-and-set changes a 64-bit value only when it is the expected one', async () => {
     const buffer = AtomicBuffer.allocate(8);
-    fc.assert(
+    await fc.assert(
       fc.property(safeLong, safeLong, safeLong, (start, expected, update) => {
         buffer.putInt64(0, start);
         assert.equal(buffer.compareAndSetInt64(0, expected, update), start === expected);
@@ -68,9 +68,9 @@ describe('AtomicBuffer', () => {
     );
   });
 
-  it('reads and writes 32-bit words, also at offsets that are not multiples of 4', () => {
+  it('reads and writes 32-bit words, also at offsets that are not multiples of 4', async () => {
     const buffer = AtomicBuffer.allocate(16);
-    fc.assert(
+    await fc.assert(
       fc.property(int32, fc.integer({ min: 0, max: 12 }), (value, offset) => {
         buffer.putInt32(offset, value);
         assert.equal(buffer.getInt32(offset), value);
@@ -95,8 +95,8 @@ describe('AtomicBuffer', () => {
     assert.equal(buffer.getFloat64(16), 1.5);
   });
 
-  it('copies byte arrays into and out of the buffer at any offset', () => {
-    fc.assert(
+  it('copies byte arrays into and out of the buffer at any offset', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(40), fc.nat(40), (bytes, before, at) => {
         const from = new Uint8Array(before + bytes.length);
         from.set(bytes, before);
@@ -112,12 +112,12 @@ describe('AtomicBuffer', () => {
     );
   });
 
-  it('copies ranges of another buffer, word by word or byte by byte', () => {
+  it('copies ranges of another buffer, word by word or byte by byte', async () => {
     const offset = fc.oneof(
       fc.nat(40),
       fc.nat(5).map((words) => words * 8),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), offset, offset, (bytes, before, at) => {
         const from = AtomicBuffer.allocate(before + bytes.length);
         from.u8.set(bytes, before);
@@ -130,8 +130,8 @@ describe('AtomicBuffer', () => {
     );
   });
 
-  it('writes strings with their length in bytes', () => {
-    fc.assert(
+  it('writes strings with their length in bytes', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 50 }), (text) => {
         const buffer = AtomicBuffer.allocate(256);
         const written = buffer.putString(8, text);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AeronError,
   AtomicBuffer,
@@ -24,12 +24,12 @@ const transmit = (transmitter: BroadcastTransmitter, type: number, bytes: readon
   transmitter.transmit(type, Uint8Array.from(bytes), 0, bytes.length);
 
 describe('the broadcast buffer', () => {
-  it('delivers every message to a receiver that keeps up, whatever their lengths', () => {
+  it('delivers every message to a receiver that keeps up, whatever their lengths', async () => {
     const message = fc.record({
       type: fc.integer({ min: 1, max: 2 ** 31 - 1 }),
       bytes: fc.array(fc.nat(255), { maxLength: CAPACITY / 8 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 60 }), (messages) => {
         const buffer = bufferOf();
         const transmitter = new BroadcastTransmitter(buffer);
@@ -149,12 +149,12 @@ describe('the broadcast buffer', () => {
     }
   });
 
-  it('never makes a receiver read beyond the buffer, whatever the buffer contains', () => {
+  it('never makes a receiver read beyond the buffer, whatever the buffer contains', async () => {
     const words = fc.array(fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), {
       minLength: CAPACITY / 4,
       maxLength: CAPACITY / 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(words, (content) => {
         const buffer = bufferOf();
         const receiver = new BroadcastReceiver(buffer);

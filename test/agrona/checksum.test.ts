@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { crc32 as zlibCrc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer, crc32, crc32c, newChecksum } from '../../src/agrona/mod.ts';
 import { throwsCode } from '../archive/server/throws-code.ts';
 
@@ -38,8 +38,8 @@ describe('checksums', () => {
     assert.equal(crc32c().compute(zeros, 0, 32) >>> 0, 0x8a91_36aa);
   });
 
-  it('equal a bit-by-bit calculation at any offset and length', () => {
-    fc.assert(
+  it('equal a bit-by-bit calculation at any offset and length', async () => {
+    await fc.assert(
       fc.property(slice, (given) => {
         const buffer = within(given);
         const { bytes, offset } = given;
@@ -50,8 +50,8 @@ describe('checksums', () => {
     );
   });
 
-  it('continue from the checksum of earlier bytes', () => {
-    fc.assert(
+  it('continue from the checksum of earlier bytes', async () => {
+    await fc.assert(
       fc.property(slice, fc.nat(), (given, split) => {
         const buffer = within(given);
         const { bytes, offset } = given;

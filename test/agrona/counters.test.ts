@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AeronError,
   AtomicBuffer,
@@ -119,13 +119,13 @@ describe('CountersManager', () => {
     );
   });
 
-  it('never allocates an id twice, in any order of allocating, freeing and waiting', () => {
+  it('never allocates an id twice, in any order of allocating, freeing and waiting', async () => {
     const step = fc.oneof(
       fc.constant({ kind: 'allocate' as const, n: 0 }),
       fc.nat(7).map((n) => ({ kind: 'free' as const, n })),
       fc.nat(REUSE_TIMEOUT_MS).map((n) => ({ kind: 'wait' as const, n })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const { manager, reader, clock } = counters(8);
         const live = new Map<number, string>();
@@ -197,9 +197,9 @@ describe('CountersReader', () => {
     assert.deepEqual(seen, [2n ** 63n - 1n]);
   });
 
-  it('never reads beyond its buffers, whatever they contain', () => {
+  it('never reads beyond its buffers, whatever they contain', async () => {
     const anyBytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
-    fc.assert(
+    await fc.assert(
       fc.property(anyBytes(1024), anyBytes(256), fc.nat(1), (metaDataBytes, valueBytes, state) => {
         const metaData = AtomicBuffer.copyOf(metaDataBytes);
         metaData.putInt32(0, RECORD_ALLOCATED);

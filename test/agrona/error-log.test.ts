@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AeronError,
   AeronEvent,
@@ -175,8 +175,8 @@ describe('DistinctErrorLog', () => {
 });
 
 describe('ErrorLogReader', () => {
-  it('never reads beyond a damaged log', () => {
-    fc.assert(
+  it('never reads beyond a damaged log', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 256, maxLength: 256 }), fc.integer(), (bytes, length) => {
         const buffer = AtomicBuffer.copyOf(bytes);
         buffer.putInt32(0, length);

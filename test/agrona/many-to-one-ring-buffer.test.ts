@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AeronError,
   AtomicBuffer,
@@ -35,12 +35,12 @@ const put = (ring: ManyToOneRingBuffer, { type, bytes }: Message) =>
   ring.write(type, Uint8Array.from(bytes), 0, bytes.length);
 
 describe('ManyToOneRingBuffer', () => {
-  it('returns all messages in order, under any interleaving of writes and reads', () => {
+  it('returns all messages in order, under any interleaving of writes and reads', async () => {
     const message = fc
       .tuple(fc.integer({ min: 1, max: 2 ** 31 - 1 }), fc.array(fc.nat(255), { maxLength: CAPACITY / 8 }))
       .map(([type, bytes]): Message => ({ type, bytes }));
     const step = fc.oneof(message, fc.integer({ min: 1, max: 5 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), fc.nat(CAPACITY / 8), (steps, turns) => {
         const ring = ringOf();
         for (let i = 0; i < turns; i++) {
@@ -278,8 +278,8 @@ describe('ManyToOneRingBuffer', () => {
       });
     }
 
-    it('never make a reader read beyond the buffer', () => {
-      fc.assert(
+    it('never make a reader read beyond the buffer', async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ minLength: CAPACITY, maxLength: CAPACITY }), fc.boolean(), (bytes, controlled) => {
           const ring = ringOf();
           ring.buffer.u8.set(bytes);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   AeronError,
   BitUtil,
@@ -22,8 +22,8 @@ const amount = fc.oneof(
 );
 
 describe('sizes and durations', () => {
-  it('are equal after they were written and read back', () => {
-    fc.assert(
+  it('are equal after they were written and read back', async () => {
+    await fc.assert(
       fc.property(amount, (value) => {
         assert.equal(parseSize(formatSize(value)), value);
         assert.equal(parseDuration(formatDuration(value)), value);
@@ -108,8 +108,8 @@ describe('parseProperties', () => {
     );
   });
 
-  it('accepts any text without an error', () => {
-    fc.assert(
+  it('accepts any text without an error', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('\\', '=', ':', ' ', '\n', '#', 'a', 'u') }),
         (text) => void parseProperties(text),
@@ -119,8 +119,8 @@ describe('parseProperties', () => {
 });
 
 describe('BitUtil', () => {
-  it('aligns up to a power of two', () => {
-    fc.assert(
+  it('aligns up to a power of two', async () => {
+    await fc.assert(
       fc.property(fc.nat(2 ** 30), fc.nat(20), (value, shift) => {
         const alignment = 1 << shift;
         const aligned = BitUtil.align(value, alignment);
@@ -140,8 +140,8 @@ describe('BitUtil', () => {
     }
   });
 
-  it('finds the next power of two', () => {
-    fc.assert(
+  it('finds the next power of two', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -5, max: 2 ** 30 }), (value) => {
         const found = BitUtil.findNextPositivePowerOfTwo(value);
         assert.ok(BitUtil.isPowerOfTwo(found) && found >= value);

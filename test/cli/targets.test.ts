@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ROOT } from '../../scripts/run.ts';
 import type { CommandLine } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
@@ -318,7 +318,7 @@ describe('aeron target add', () => {
     assert(shell.manifest.endsWith(`\r\n\t\t}${tail}`));
   });
 
-  it('edits any JSON as npm would format it', () => {
+  it('edits any JSON as npm would format it', async () => {
     const objects = fc.dictionary(fc.constantFrom('a', 'b', '}', '"'), fc.jsonValue());
     const property = fc.property(
       objects,
@@ -330,6 +330,6 @@ describe('aeron target add', () => {
         assert.equal(setJsonValue(textOf(a), ['a', 'b'], b), textOf({ ...a, b }));
       },
     );
-    fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1) });
+    await fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1) });
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BufferClaim, ControlledFragmentAction, FragmentAssembler, type Publication } from '../../src/client/mod.ts';
 import { collector, payload, Stream, TERM_LENGTH } from './stream.ts';
 
@@ -95,8 +95,8 @@ for (const add of [
 ]) {
   const name = add(new Stream())[0]!.constructor.name;
   describe(`A stream of ${name}`, () => {
-    it('delivers exactly the accepted messages in order, whatever calls were made in between', () => {
-      fc.assert(
+    it('delivers exactly the accepted messages in order, whatever calls were made in between', async () => {
+      await fc.assert(
         fc.property(
           fc.array(operation, { maxLength: 300 }),
           fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),
@@ -126,7 +126,7 @@ for (const add of [
                 sent.push(bytesOf(op, i));
               }
             });
-            for (let idle = 0; idle < 3; ) {
+            for (let idle = 0; idle < 3;) {
               idle = image.poll(assembler.onFragment, 100) > 0 ? 0 : idle + 1;
             }
             assert.equal(image.position, publications[0]!.position);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { Header } from '../../src/client/mod.ts';
 import { EgressDecoder } from '../../src/cluster/client/egress-decoder.ts';
@@ -36,9 +36,9 @@ const hostile = fc
   });
 
 describe('Random messages in the egress of a cluster client', () => {
-  it('are ignored, or decoded without a read beyond their end', () => {
+  it('are ignored, or decoded without a read beyond their end', async () => {
     const header = new Header(AtomicBuffer.allocate(32), 0, 16);
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, (buffer) => {
         const within = (offset: number, length: number) => {
           assert(offset >= 0 && length >= 0 && offset + length <= buffer.capacity);
@@ -59,9 +59,8 @@ describe('Random messages in the egress of a cluster client', () => {
   it('do not end its session', async () => {
     const cluster = new FakeCluster();
     const client = await cluster.settle(ClusterClient.connect(cluster.clientOptions()));
-    const messages = fc
-      .sample(hostile, { numRuns: 200, seed: 7 })
-      .filter((buffer) => buffer.view.getUint16(2, true) !== 2);
+    const drawn = await fc.sample(hostile, { numRuns: 200, seed: 7 });
+    const messages = drawn.filter((buffer) => buffer.view.getUint16(2, true) !== 2);
     for (const buffer of messages) {
       // Only messages of other sessions: the client has to believe a well-formed one of its own session.
       if (buffer.capacity >= 24) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findingsOf } from '../../src/console/findings.ts';
 import { Watcher } from '../../src/console/mod.ts';
 import {
@@ -35,8 +35,8 @@ describe('A patch between two observations', () => {
     }),
   })).value;
 
-  it('turns any value into any other, also after it was sent as JSON', () => {
-    fc.assert(
+  it('turns any value into any other, also after it was sent as JSON', async () => {
+    await fc.assert(
       fc.property(json, json, (before, after) => {
         const patch = difference(before, after);
         const received = patch === undefined ? undefined : JSON.parse(JSON.stringify(patch));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import {
@@ -154,7 +154,7 @@ describe('bad commands to a driver', () => {
     assert.match(client.errorsLogged()[0]!, /is too large for a number/);
   });
 
-  it('of any type and content do not stop the driver or another client', () => {
+  it('of any type and content do not stop the driver or another client', async () => {
     const good = fixture.client();
     const types: number[] = Object.values(Event).filter((type) => type > 0 && type < 0x20);
     const text = fc.oneof(
@@ -166,7 +166,7 @@ describe('bad commands to a driver', () => {
       fc.record({ type: fc.constantFrom(Event.ADD_PUBLICATION, Event.ADD_EXCLUSIVE_PUBLICATION), channel: text }),
       fc.record({ type: fc.constant(Event.ADD_SUBSCRIPTION), channel: text }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 1, maxLength: 30 }), (commands) => {
         for (const { type, ...rest } of commands) {
           if ('bytes' in rest) {

@@ -81,7 +81,7 @@ describe('host names in commands to a driver', () => {
       waiting.begin(command, forever());
     }
     const before = parsed;
-    waiting.resume(assert.fail);
+    waiting.resume((_, error) => assert.fail(String(error)));
     assert.equal(waiting.length, 100);
     assert.equal(parsed, before);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import {
   INVALID_PACKET,
@@ -86,8 +86,8 @@ describe('validation of data packets', () => {
     assert.equal(validate(128), INVALID_PACKET);
   });
 
-  it('never accepts a packet that reaches beyond its term, whatever the bytes', () => {
-    fc.assert(
+  it('never accepts a packet that reaches beyond its term, whatever the bytes', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer(), { minLength: 32, maxLength: 64 }),
         fc.integer({ min: 1, max: 8 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
 import {
   calculateRetransmissionLength,
@@ -206,9 +206,9 @@ describe('min multicast flow control', () => {
     assert.equal(stage.errors.length, 1);
   });
 
-  it('never lets the sender exceed the limit of the slowest live receiver', () => {
+  it('never lets the sender exceed the limit of the slowest live receiver', async () => {
     const message = fc.record({ id: fc.integer({ min: 1, max: 4 }), step: fc.integer({ min: 0, max: 60 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 60 }), (messages) => {
         const stage = new Stage('min');
         const edges = new Map<number, number>();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/internal.ts';
 import { DatagramBatch } from '../../src/driver/media/datagram-batch.ts';
 import { DatagramJoiner, DatagramSplitter } from '../../src/driver/media/datagram-pieces.ts';
@@ -90,7 +90,7 @@ describe('A stream on a path that loses long packets', () => {
   });
 });
 
-it('Pieces are joined to the datagrams that were sent, or to nothing if one is lost', () => {
+it('Pieces are joined to the datagrams that were sent, or to nothing if one is lost', async () => {
   const { platform } = new SimulatedWorld({ seed: 1 }).host('a', { addresses: ['10.0.0.1'] }).process('p');
   const address = SocketAddress.of('10.0.0.1', 1);
   const splitter = new DatagramSplitter(platform);
@@ -131,5 +131,5 @@ it('Pieces are joined to the datagrams that were sent, or to nothing if one is l
     );
     assert.equal(arrived.length, all.length - (lostIndex < index ? 1 : 0));
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   DataHeaderFlyweight,
   ErrorFlyweight,
@@ -109,7 +109,7 @@ describe('a network publication with a receiver', () => {
   it('continues in the next term after padding, of which it sends only the header', () => {
     const { side, receiver } = connected();
     const positions: number[] = [];
-    for (let end = 0; end < TERM_LENGTH; ) {
+    for (let end = 0; end < TERM_LENGTH;) {
       end = side.publish(1000);
       side.until('sent', () => side.senderPosition === end);
       receiver.statusMessage(end);
@@ -182,7 +182,7 @@ describe('a network publication with a receiver', () => {
     const windowLength = TERM_LENGTH / 2;
     const padding = 4096;
     const consumed = TERM_LENGTH - padding + 32 - windowLength;
-    for (let end = 0; end < TERM_LENGTH - padding; ) {
+    for (let end = 0; end < TERM_LENGTH - padding;) {
       end = side.publish(1024 - 32);
       receiver.statusMessage(Math.min(Math.max(0, end - 8192), consumed), { windowLength });
       side.run(MS);
@@ -202,7 +202,7 @@ describe('a network publication with a receiver', () => {
   it('lets publishers go a window ahead of the sender, over terms that it has cleaned', () => {
     const { side, receiver } = connected();
     side.until('limit', () => side.counters.publisherLimit.get() === TERM_LENGTH / 2);
-    for (let end = 0; end < 5 * TERM_LENGTH; ) {
+    for (let end = 0; end < 5 * TERM_LENGTH;) {
       end = side.publish(1000);
       side.until('sent', () => side.senderPosition === end);
       receiver.statusMessage(end);
@@ -317,7 +317,7 @@ describe('a network publication that gets a NAK', () => {
 
   it('does not resend data that was overwritten', () => {
     const { side, receiver } = connected();
-    for (let end = 0; end < 3 * TERM_LENGTH; ) {
+    for (let end = 0; end < 3 * TERM_LENGTH;) {
       end = side.publish(1376);
       side.until('sent', () => side.senderPosition === end);
       receiver.statusMessage(end);
@@ -382,9 +382,9 @@ describe('a network publication that gets impossible status messages', () => {
     assert.equal(side.senderLimit, 8192);
   });
 
-  it('continues after random datagrams', () => {
+  it('continues after random datagrams', async () => {
     const { side, receiver } = connected();
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ minLength: 1, maxLength: 100 }),
         fc.constantFrom(undefined, 2, 3, 4, 5, 6, 7, 11),

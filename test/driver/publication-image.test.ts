@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   DataHeaderFlyweight,
   ErrorCode,
@@ -413,8 +413,8 @@ describe('an image of a publication', () => {
     assert.equal(lastStatusMessage(sender).position, 0);
   });
 
-  it('delivers exactly what was sent over a network that loses, repeats and reorders datagrams', () => {
-    fc.assert(
+  it('delivers exactly what was sent over a network that loses, repeats and reorders datagrams', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1_000_000 }),
         fc.record({

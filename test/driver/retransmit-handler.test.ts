@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
 import { UnicastFlowControl } from '../../src/driver/flow-control/unicast-flow-control.ts';
 import { StaticDelayGenerator } from '../../src/driver/streams/feedback-delay.ts';
@@ -118,12 +118,12 @@ describe('retransmit handler', () => {
     assert.deepEqual(stage.resent, []);
   });
 
-  it('accepts new NAKs when earlier retransmissions are over', () => {
+  it('accepts new NAKs when earlier retransmissions are over', async () => {
     const step = fc.oneof(
       fc.record({ offset: fc.integer({ min: 0, max: 100 }), length: fc.integer({ min: 0, max: 20 }) }),
       fc.integer({ min: 1, max: 100 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.boolean(), fc.constantFrom(0, DELAY_NS), fc.array(step), (isGroup, delayNs, steps) => {
         const stage = new Stage(delayNs, isGroup, 3);
         for (const action of steps) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SessionIds } from '../../src/driver/conductor/session-ids.ts';
 
 describe('session ids that a driver assigns', () => {
@@ -27,8 +27,8 @@ describe('session ids that a driver assigns', () => {
     assert.equal(ids.has(5000, 1, 'ipc'), false);
   });
 
-  it('for any channel are in use on no channel', () => {
-    fc.assert(
+  it('for any channel are in use on no channel', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 2000, max: 2010 }), fc.constantFrom(1, 2), fc.constantFrom('a', 'b'))),
         (taken) => {

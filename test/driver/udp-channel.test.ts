@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError } from '../../src/agrona/mod.ts';
 import { RESERVED_VALUE_MESSAGE_OFFSET, UdpChannel } from '../../src/driver/media/udp-channel.ts';
 import { type Network, type NetworkInterface, parseIp, SocketAddress } from '../../src/platform/mod.ts';
@@ -274,7 +274,7 @@ describe('a UDP channel', () => {
     });
   }
 
-  it('throws an AeronError for any invalid text', () => {
+  it('throws an AeronError for any invalid text', async () => {
     const part = fc.constantFrom(
       'localhost',
       ':',
@@ -295,7 +295,7 @@ describe('a UDP channel', () => {
     const channel = fc
       .array(fc.tuple(name, value), { maxLength: 4 })
       .map((params) => `aeron:udp?endpoint=localhost:1|${params.map(([key, text]) => `${key}=${text}`).join('|')}`);
-    fc.assert(
+    await fc.assert(
       fc.property(channel, (text) => {
         try {
           parse(text);

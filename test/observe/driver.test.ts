@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CountersManager, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
 import {
   allocatePublisherLimit,
@@ -113,7 +113,7 @@ describe('an observer of a media driver', () => {
     assert.match(reasonOf()[0]!, /CnC version not compatible: app=0\.2\.0 file=9\.0\.0/);
   });
 
-  it('never throws, whatever bytes the CnC file contains', () => {
+  it('never throws, whatever bytes the CnC file contains', async () => {
     const platform = newPlatform();
     const { cnc, counters } = createCnc(platform);
     for (let typeId = 0; typeId < 260; typeId++) {
@@ -122,7 +122,7 @@ describe('an observer of a media driver', () => {
     cnc.close();
     const original = platform.files.readWhole(CNC);
     const places = fc.array(fc.tuple(fc.nat(original.length - 8), fc.bigInt(0n, 2n ** 64n - 1n)), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(places, (damage) => {
         const bytes = original.slice();
         for (const [at, value] of damage) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Observer } from '../../src/observe/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { FIXTURE_VERSIONS, fixtureFiles } from '../archive/fixtures.ts';
@@ -79,7 +79,7 @@ for (const version of FIXTURE_VERSIONS) {
       );
     });
 
-    it('reports files that are damaged, whatever is in them', () => {
+    it('reports files that are damaged, whatever is in them', async () => {
       const { platform } = new SimulatedWorld({ seed: 1 }).host('a').process('observer');
       platform.files.makeDirectories('/member');
       const files = new Map(fixtureFiles(version, 'plain'));
@@ -96,7 +96,7 @@ for (const version of FIXTURE_VERSIONS) {
         fc.array(fc.tuple(fc.nat(2_000), fc.nat(255)), { maxLength: 50 }),
         fc.nat(10_000),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(damage, ([name, changes, length]) => {
           const bytes = Uint8Array.from(files.get(name)!.subarray(0, length));
           for (const [at, byte] of changes) {

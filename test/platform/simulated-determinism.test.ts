@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NameLookUp } from '../../src/platform/mod.ts';
 import { type SimulatedProcess, SimulatedWorld, type TraceEvent } from '../../src/platform/simulated/mod.ts';
 import { ONE_MS_NS, open, receiveNumbers, sendNumber } from './simulated-fixture.ts';
@@ -66,8 +66,8 @@ function runGossip(seed: number, bystander = false): { hash: string; trace: Trac
 }
 
 describe('a simulated world', () => {
-  it('behaves identically for the same seed', () => {
-    fc.assert(
+  it('behaves identically for the same seed', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const one = runGossip(seed);
         const other = runGossip(seed);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FileSystem, MappedFile } from '../../src/platform/mod.ts';
 import { type CrashOptions, type HostOptions, SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { ONE_MS_NS, ONE_SECOND_NS, throwsCode } from './simulated-fixture.ts';
@@ -99,8 +99,8 @@ describe('a crash of a simulated host', () => {
   const seeds = fc.integer({ min: 0, max: 1_000_000 });
   const changes = fc.array(change, { maxLength: 12 });
 
-  it("loses exactly the unsynced data with the option 'lost'", () => {
-    fc.assert(
+  it("loses exactly the unsynced data with the option 'lost'", async () => {
+    await fc.assert(
       fc.property(seeds, changes, (seed, steps) => {
         const { synced, content } = crashAfter(seed, steps, { unsynced: 'lost' });
         assert.deepEqual(content, synced);
@@ -108,8 +108,8 @@ describe('a crash of a simulated host', () => {
     );
   });
 
-  it("loses nothing with the option 'kept'", () => {
-    fc.assert(
+  it("loses nothing with the option 'kept'", async () => {
+    await fc.assert(
       fc.property(seeds, changes, (seed, steps) => {
         const { current, content } = crashAfter(seed, steps, { unsynced: 'kept' });
         assert.deepEqual(content, current);
@@ -117,8 +117,8 @@ describe('a crash of a simulated host', () => {
     );
   });
 
-  it('tears only unsynced data, in units of sectors', () => {
-    fc.assert(
+  it('tears only unsynced data, in units of sectors', async () => {
+    await fc.assert(
       fc.property(seeds, changes, (seed, steps) => {
         const { synced, current, content } = crashAfter(seed, steps, {});
         assert(content.length === synced.length || content.length === current.length);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type NetworkInterface, type Platform, SocketAddress, type UdpSocket } from '../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { lookUp } from './contract/names.ts';
@@ -10,8 +10,8 @@ const seeds = fc.integer({ min: 0, max: 1_000_000 });
 const chance = fc.double({ min: 0, max: 1, noNaN: true });
 
 describe('a simulated link without faults', () => {
-  it('delivers everything once and in order, after its latency', () => {
-    fc.assert(
+  it('delivers everything once and in order, after its latency', async () => {
+    await fc.assert(
       fc.property(
         seeds,
         fc.integer({ min: 0, max: ONE_MS_NS }),
@@ -96,8 +96,8 @@ describe('a faulty simulated link', () => {
     assert(new Set(sent).size > 400, `${new Set(sent).size} have arrived`);
   });
 
-  it('delivers no datagram that was not sent, whatever its faults', () => {
-    fc.assert(
+  it('delivers no datagram that was not sent, whatever its faults', async () => {
+    await fc.assert(
       fc.property(seeds, chance, chance, chance, (seed, loss, duplicate, reorder) => {
         const received = sendMany(seed, { loss, duplicate, reorder, jitterNs: 10_000 }, 50);
         const copies = new Map<number, number>();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isIP } from 'node:net';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError, parseIp, SocketAddress } from '../../src/platform/mod.ts';
 import { encodeAddress } from '../../src/platform/native/native-socket-address.ts';
 import { SourceCache } from '../../src/platform/native/source-cache.ts';
@@ -34,8 +34,8 @@ function withoutLeadingZeros(text: string): string {
 }
 
 describe('a socket address', () => {
-  it('is equal after parsing its text', () => {
-    fc.assert(
+  it('is equal after parsing its text', async () => {
+    await fc.assert(
       fc.property(anyBytes, port, (bytes, port) => {
         const address = SocketAddress.fromBytes(bytes, port);
         const again = SocketAddress.of(address.host, port);
@@ -46,8 +46,8 @@ describe('a socket address', () => {
     );
   });
 
-  it('is formatted in the canonical form of RFC 5952 for IPv6', () => {
-    fc.assert(
+  it('is formatted in the canonical form of RFC 5952 for IPv6', async () => {
+    await fc.assert(
       fc.property(ipv6Bytes, (bytes) => {
         const { host } = SocketAddress.fromBytes(bytes, 0);
         assert.equal(`[${host}]`, new URL(`http://[${host}]/`).hostname);
@@ -88,8 +88,8 @@ describe('a socket address', () => {
     assert.equal(address.bytes[0], 1);
   });
 
-  it('is parsed from exactly the valid texts', () => {
-    fc.assert(
+  it('is parsed from exactly the valid texts', async () => {
+    await fc.assert(
       fc.property(almostAddress, (text) => {
         const plain = withoutLeadingZeros(text);
         const isAddress = isIP(plain) !== 0 && !plain.includes('%');

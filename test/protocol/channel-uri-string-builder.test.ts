@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChannelUri, ChannelUriStringBuilder } from '../../src/protocol/mod.ts';
 
 const builder = () => new ChannelUriStringBuilder();
@@ -131,8 +131,8 @@ describe('ChannelUriStringBuilder', () => {
     udp().controlEndpoint('a:1').initialTermId(2147483647).termId(-2147483648).termOffset(0).validate();
   });
 
-  it('accepts every possible position of a stream', () => {
-    fc.assert(
+  it('accepts every possible position of a stream', async () => {
+    await fc.assert(
       fc.property(fc.nat(2 ** 31 - 1), fc.integer(), fc.integer({ min: 16, max: 20 }), (units, initialTermId, bits) => {
         const channel = udp()
           .endpoint('a:1')

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError } from '../../src/agrona/mod.ts';
 import { ChannelUri } from '../../src/protocol/mod.ts';
 
@@ -31,9 +31,9 @@ describe('a channel URI', () => {
     assert.equal(spy.toString(), 'aeron-spy:aeron:udp?endpoint=224.0.1.1:40456');
   });
 
-  it('keeps the order of its parameters when it is formatted', () => {
+  it('keeps the order of its parameters when it is formatted', async () => {
     const params = fc.uniqueArray(fc.tuple(key, value), { selector: ([name]) => name, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.boolean(), fc.constantFrom('udp', 'ipc'), params, (isSpy, media, params) => {
         const query = params.map(([name, text]) => `${name}=${text}`).join('|');
         const text = `${isSpy ? 'aeron-spy:' : ''}aeron:${media}${query === '' ? '' : `?${query}`}`;
@@ -57,14 +57,14 @@ describe('a channel URI', () => {
     assert.equal(uri.toString(), 'aeron-spy:aeron:udp?mtu=8k|ttl=4');
   });
 
-  it('is either parsed or rejected, whatever the text', () => {
+  it('is either parsed or rejected, whatever the text', async () => {
     const parts = fc.constantFrom('aeron', ':', 'udp', 'ipc', '?', '=', '|', 'aeron-spy:', 'endpoint', 'x', 'é', ' ');
     const text = fc.oneof(
       fc.string(),
       fc.array(parts, { maxLength: 12 }).map((all) => all.join('')),
       fc.array(parts, { maxLength: 8 }).map((all) => `aeron:udp?${all.join('')}`),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, (text) => {
         try {
           const uri = ChannelUri.parse(text);

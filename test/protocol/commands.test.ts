@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError, AtomicBuffer } from '../../src/agrona/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import * as protocol from '../../src/protocol/mod.ts';
@@ -125,8 +125,8 @@ for (const [name, [codec, message]] of Object.entries(MESSAGES)) {
   const encode = (message: object) => codec.encode(scratch, OFFSET, message as never);
 
   describe(name, () => {
-    it('is decoded as it was encoded', () => {
-      fc.assert(
+    it('is decoded as it was encoded', async () => {
+      await fc.assert(
         fc.property(message, (written) => {
           const length = encode(written);
           assert.deepEqual({ ...decode(1, scratch, OFFSET, length) }, { ...written });
@@ -134,8 +134,8 @@ for (const [name, [codec, message]] of Object.entries(MESSAGES)) {
       );
     });
 
-    it('is malformed when it is truncated at any length', () => {
-      fc.assert(
+    it('is malformed when it is truncated at any length', async () => {
+      await fc.assert(
         fc.property(message, fc.double({ min: 0, max: 1, noNaN: true }), (written, part) => {
           const length = encode(written);
           const cut = Math.min(length - 1, Math.floor(part * length));
@@ -148,8 +148,8 @@ for (const [name, [codec, message]] of Object.entries(MESSAGES)) {
       );
     });
 
-    it('is either decoded or malformed, whatever bytes it contains', () => {
-      fc.assert(
+    it('is either decoded or malformed, whatever bytes it contains', async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ maxLength: 120 }), (content) => {
           const buffer = AtomicBuffer.copyOf(content);
           try {

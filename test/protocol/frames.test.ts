@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import {
   DataHeaderFlyweight,
@@ -25,8 +25,8 @@ const offset = fc.nat(8).map((n) => n * 64);
 const frame = AtomicBuffer.allocate(4096);
 
 describe('a frame', () => {
-  it('with data is decoded as it was encoded', () => {
-    fc.assert(
+  it('with data is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(offset, int32, flags, int32, int32, int32, int32, int64, (at, length, bits, ...fields) => {
         const [termOffset, sessionId, streamId, termId, reserved] = fields;
         const type = HeaderFlyweight.HDR_TYPE_DATA;
@@ -44,8 +44,8 @@ describe('a frame', () => {
     );
   });
 
-  it('with a setup is decoded as it was encoded', () => {
-    fc.assert(
+  it('with a setup is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(offset, flags, fc.array(int32, { minLength: 8, maxLength: 8 }), (at, bits, f) => {
         SetupFlyweight.encode(frame, at, bits, f[0]!, f[1]!, f[2]!, f[3]!, f[4]!, f[5]!, f[6]!, f[7]!);
         const read = [
@@ -64,9 +64,9 @@ describe('a frame', () => {
     );
   });
 
-  it('with a status message is decoded with and without a group tag', () => {
+  it('with a status message is decoded with and without a group tag', async () => {
     const tag = fc.option(int64, { nil: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(offset, flags, fc.tuple(int32, int32, int32, int32, int32), int64, tag, (at, bits, f, id, group) => {
         const length = StatusMessageFlyweight.encode(frame, at, bits, ...f, id, group);
         assert.equal(length, group === undefined ? 36 : 44);
@@ -91,8 +91,8 @@ describe('a frame', () => {
     );
   });
 
-  it('with a NAK is decoded as it was encoded', () => {
-    fc.assert(
+  it('with a NAK is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(offset, fc.tuple(int32, int32, int32, int32, int32), (at, f) => {
         NakFlyweight.encode(frame, at, ...f);
         assert.deepEqual(
@@ -110,8 +110,8 @@ describe('a frame', () => {
     );
   });
 
-  it('with a round-trip time measurement is decoded as it was encoded', () => {
-    fc.assert(
+  it('with a round-trip time measurement is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(offset, int32, int32, int64, int64, int64, (at, sessionId, streamId, echo, delta, id) => {
         RttMeasurementFlyweight.encode(frame, at, 0, sessionId, streamId, echo, delta, id);
         assert.equal(RttMeasurementFlyweight.sessionId(frame, at), sessionId);
@@ -132,9 +132,9 @@ describe('a frame', () => {
     assert.equal(validateFrame(frame, 64, ResponseSetupFlyweight.HEADER_LENGTH), FrameRefusal.NONE);
   });
 
-  it('with an error is decoded as it was encoded, with its text truncated to 1023 bytes', () => {
+  it('with an error is decoded as it was encoded, with its text truncated to 1023 bytes', async () => {
     const text = fc.string({ maxLength: 1500, unit: fc.constantFrom('a', ' ', 'z') });
-    fc.assert(
+    await fc.assert(
       fc.property(offset, int64, fc.option(int64, { nil: undefined }), text, (at, id, group, message) => {
         const length = ErrorFlyweight.encode(frame, at, 1, 2, id, group, 13, message);
         assert.ok(length <= ErrorFlyweight.MAX_ERROR_FRAME_LENGTH);
@@ -148,7 +148,7 @@ describe('a frame', () => {
     );
   });
 
-  it('with resolution entries is decoded entry by entry', () => {
+  it('with resolution entries is decoded entry by entry', async () => {
     const address = fc.oneof(
       fc.uint8Array({ minLength: 4, maxLength: 4 }),
       fc.uint8Array({ minLength: 16, maxLength: 16 }),
@@ -160,7 +160,7 @@ describe('a frame', () => {
       address,
       name: fc.string({ minLength: 1, maxLength: 64, unit: 'grapheme-ascii' }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry, { maxLength: 5 }), (entries) => {
         let end = HeaderFlyweight.MIN_HEADER_LENGTH;
         for (const entry of entries) {
@@ -323,14 +323,14 @@ describe('validateFrame', () => {
     }
   });
 
-  it('accepts only frames that can be decoded, whatever their bytes', () => {
+  it('accepts only frames that can be decoded, whatever their bytes', async () => {
     const bytes = fc.uint8Array({ maxLength: 160 });
     const header = fc.record({
       frameLength: fc.oneof(int32, fc.nat(200)),
       type: fc.nat(12),
       version: fc.nat(1),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, header, (content, { frameLength, type, version }) => {
         // Like in a receive batch, there is nothing after the datagram.
         const datagram = AtomicBuffer.copyOf(content);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { LogBufferDescriptor as Log } from '../../src/protocol/mod.ts';
 
@@ -16,8 +16,8 @@ const newMetaData = () => AtomicBuffer.allocate(Log.LOG_META_DATA_LENGTH);
 const wrap = (value: bigint) => Number(BigInt.asIntN(32, value));
 
 describe('position arithmetic', () => {
-  it('agrees with 64-bit integers, for term ids that wrap around and positions beyond 2^32', () => {
-    fc.assert(
+  it('agrees with 64-bit integers, for term ids that wrap around and positions beyond 2^32', async () => {
+    await fc.assert(
       fc.property(termId, termCount, bits, fc.nat(), (initialTermId, count, bits, random) => {
         const termLength = 2 ** bits;
         const termOffset = (random % termLength) & ~31;
@@ -48,9 +48,9 @@ describe('position arithmetic', () => {
     }
   });
 
-  it('computes the length of a fragmented message like 64-bit integers', () => {
+  it('computes the length of a fragmented message like 64-bit integers', async () => {
     const align = (n: bigint) => ((n + 31n) / 32n) * 32n;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(16 * 1024 * 1024), fc.integer({ min: 1, max: 2047 }), (length, units) => {
         const maxPayload = units * 32 - 32 || 32;
         const full = BigInt(length) / BigInt(maxPayload);
@@ -83,9 +83,9 @@ describe('the length of a log', () => {
 });
 
 describe('a tail', () => {
-  it('is read as term id and offset of one 64-bit word, for any term id', () => {
+  it('is read as term id and offset of one 64-bit word, for any term id', async () => {
     const metaData = newMetaData();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(2), termId, fc.nat(2 ** 31 - 1), (partition, id, offset) => {
         Log.putRawTailRelease(metaData, partition, id, offset);
         assert.equal(metaData.getBigInt64(partition * 8), (BigInt(id) << 32n) | BigInt(offset));
@@ -95,9 +95,9 @@ describe('a tail', () => {
     );
   });
 
-  it('grows by the claimed length and returns its previous value', () => {
+  it('grows by the claimed length and returns its previous value', async () => {
     const metaData = newMetaData();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(2), termId, fc.nat(2 ** 30), fc.nat(2 ** 24), (partition, id, offset, length) => {
         Log.putRawTailRelease(metaData, partition, id, offset);
         assert.equal(Log.getAndAddRawTail(metaData, partition, length), offset);
@@ -140,8 +140,8 @@ describe('a new log', () => {
 });
 
 describe('the rotation of a log', () => {
-  it('cycles through the partitions, and wraps around after the greatest term id', () => {
-    fc.assert(
+  it('cycles through the partitions, and wraps around after the greatest term id', async () => {
+    await fc.assert(
       fc.property(termId, (initialTermId) => {
         const metaData = newMetaData();
         Log.initialiseTails(metaData, initialTermId, initialTermId, 0);
@@ -170,9 +170,9 @@ describe('the rotation of a log', () => {
 });
 
 describe('the end-of-stream position', () => {
-  it('is a position, or the largest 64-bit integer while there is none', () => {
+  it('is a position, or the largest 64-bit integer while there is none', async () => {
     const metaData = newMetaData();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (position) => {
         Log.putEndOfStreamPosition(metaData, position);
         assert.equal(Log.endOfStreamPosition(metaData), position);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import {
   DataHeaderFlyweight,
@@ -163,8 +163,8 @@ describe('TermGapScanner', () => {
     assert.deepEqual(scan(term, 0, end), { end, gaps: [] });
   });
 
-  it('leaves no gap when TermGapFiller fills those found, whatever has arrived', () => {
-    fc.assert(
+  it('leaves no gap when TermGapFiller fills those found, whatever has arrived', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 32, max: 500 })), { maxLength: 40 }), (parts) => {
         const term = newTerm();
         const metaData = newMetaData();

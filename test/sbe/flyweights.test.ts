@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sbeBuffer } from '../../src/sbe/mod.ts';
 import {
   Flags,
@@ -117,11 +117,11 @@ function decode(decoder: NewOrderDecoder): Order {
   return { ...value, client, payload };
 }
 
-const sample: Order = fc.sample(order, { numRuns: 1, seed: 7 })[0]!;
+const sample: Order = (await fc.sample(order, { numRuns: 1, seed: 7 }))[0]!;
 
 describe('generated flyweights', () => {
-  it('read back what they wrote', () => {
-    fc.assert(
+  it('read back what they wrote', async () => {
+    await fc.assert(
       fc.property(order, fc.integer({ min: 0, max: 9 }), (value, offset) => {
         const { buffer, length } = encode(value, undefined, offset);
         const decoder = new NewOrderDecoder();
@@ -224,8 +224,8 @@ describe('generated flyweights', () => {
     assert.throws(() => decoder.client(), /20 bytes of text at \d+ extend beyond the buffer/);
   });
 
-  it('never read beyond a truncated or random message', () => {
-    fc.assert(
+  it('never read beyond a truncated or random message', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
           decode(new NewOrderDecoder().wrap(sbeBuffer(bytes), 0, 70, 3));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { generateTypeScript, parseSchema, SbeError } from '../../src/sbe/mod.ts';
 import { schemaText } from './refused-schemas.ts';
 
@@ -79,7 +79,7 @@ describe('a malicious schema', () => {
     });
   }
 
-  it('is either rejected with a line or accepted, wherever it is damaged', () => {
+  it('is either rejected with a line or accepted, wherever it is damaged', async () => {
     const whole = readFileSync(new URL('../../../test/sbe/schemas/car.xml', import.meta.url), 'utf8');
     const values = [...whole.matchAll(/"[^"]*"|>[^<]+</g)].map(
       (match) => [match.index + 1, match[0].length - 2] as const,
@@ -105,7 +105,7 @@ describe('a malicious schema', () => {
         })
         .map(({ value: [at, length], text }) => ({ at, length, text })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 2 }), (all) => {
         refusal(
           all.reduce((text, { at, length, text: new_ }) => text.slice(0, at) + new_ + text.slice(at + length), whole),

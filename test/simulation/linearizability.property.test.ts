@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findNonlinearizable } from '../../src/simulation/cluster/linearizability.ts';
 import {
   applyToRegister,
@@ -89,12 +89,12 @@ const anyHistories = fc.array(
 );
 
 describe('the linearizability check', () => {
-  it('accepts histories of an atomic register', () => {
-    fc.assert(fc.property(linearizableHistories, isLinearizable), { numRuns: 300 });
+  it('accepts histories of an atomic register', async () => {
+    await fc.assert(fc.property(linearizableHistories, isLinearizable), { numRuns: 300 });
   });
 
-  it('agrees with a brute-force search', () => {
-    fc.assert(
+  it('agrees with a brute-force search', async () => {
+    await fc.assert(
       fc.property(anyHistories, (history) => isLinearizable(history) === bruteForce(history)),
       { numRuns: 2000 },
     );

@@ -103,7 +103,7 @@ export class NodeIncoming implements Incoming {
     const { method } = this;
     const headers = Object.entries({ host: this.url.host, ...this.#request.headers })
       .filter(([name]) => !name.startsWith(':'))
-      .map(([name, value]) => [name, String(value)]);
+      .map(([name, value]): [string, string] => [name, String(value)]);
     const hasBody = method !== 'GET' && method !== 'HEAD' && !this.#request.readableEnded;
     const body = hasBody ? bodyOf(this.#request) : null;
     // A long connection is authorized many times, so only its latest request is kept.

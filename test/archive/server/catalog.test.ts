@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError, AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { RecordingState } from '../../../src/archive/codecs/mod.ts';
 import { CatalogJournal } from '../../../src/archive/server/catalog/catalog-journal.ts';
@@ -192,8 +192,8 @@ function listed(platform: Platform): Map<number, Entry> {
 }
 
 describe('Catalog', () => {
-  it('still has all changes when it is opened again', () => {
-    fc.assert(
+  it('still has all changes when it is opened again', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
         const { platform } = place();
         let catalog = openIn(platform, { errorHandler: () => undefined, recordHashes: true });
@@ -216,9 +216,9 @@ describe('Catalog', () => {
     );
   });
 
-  it('has each change completely or not at all, wherever the process is killed or the power fails', () => {
+  it('has each change completely or not at all, wherever the process is killed or the power fails', async () => {
     const whatFails = fc.constantFrom('process' as const, 'power' as const);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(step, { minLength: 1, maxLength: 12 }),
         fc.nat(80),
@@ -345,7 +345,7 @@ describe('Catalog', () => {
     const third = openIn(platform);
     assert.ok(third.isAsLeft);
     const found: number[] = [];
-    for (let from = 0, count = -1; count !== 0; ) {
+    for (let from = 0, count = -1; count !== 0;) {
       count = third.forEachValidFrom(from, (entry) => {
         const id = entry.recordingId;
         found.push(id);

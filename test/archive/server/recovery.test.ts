@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import { Catalog, type Checksum, crc32c, RecordingReader, SegmentFiles } from '../../../src/archive/server/mod.ts';
 import { runArchiveTool } from '../../../src/archive/tool/mod.ts';
@@ -135,8 +135,8 @@ const DIED_AFTER_NOTE: [
 ];
 
 describe('the recovery of recordings after an archive was killed', () => {
-  it('ends a recording at its last complete frame, with all acknowledged data, wherever the archive is killed', () => {
-    fc.assert(
+  it('ends a recording at its last complete frame, with all acknowledged data, wherever the archive is killed', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.array(frame, { minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 20 }),
         fc.nat(120),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Platform } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
 import { damage, damaged } from '../../damage.ts';
@@ -103,8 +103,8 @@ describe('runArchiveTool on damaged files', () => {
     assert.equal(others.out.match(/^Recording \d+$/gm)?.length, count - 1);
   });
 
-  it('always ends with an error message that names the file or recording', () => {
-    fc.assert(
+  it('always ends with an error message that names the file or recording', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...NAMES), damage, fc.constantFrom(...COMMANDS), (name, harm, command) => {
         const platform = place();
         platform.files.writeWhole(`/archive/${name}`, damaged(FILES.get(name)!, harm));

@@ -7,16 +7,21 @@ import type { service } from './service.ts';
 
 let spanCount = 0;
 if (options['sampled'] !== undefined) {
-  const sdk = await import('@opentelemetry/sdk-trace-node');
+  const { context, trace } = await import('@opentelemetry/api');
+  const { AsyncLocalStorageContextManager } = await import('@opentelemetry/context-async-hooks');
+  const sdk = await import('@opentelemetry/sdk-trace');
   const processor = new sdk.BatchSpanProcessor({
-    export(spans, done) {
-      spanCount += spans.length;
-      done({ code: 0 });
+    exporter: {
+      export(spans, done) {
+        spanCount += spans.length;
+        done({ code: 0 });
+      },
+      shutdown: async () => {},
     },
-    shutdown: async () => {},
   });
   const sampler = new sdk.ParentBasedSampler({ root: new sdk.TraceIdRatioBasedSampler(Number(options['sampled'])) });
-  new sdk.NodeTracerProvider({ sampler, spanProcessors: [processor] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(new sdk.TracerProvider({ sampler, spanProcessors: [processor] }));
 }
 
 const client = await connect<typeof service>({

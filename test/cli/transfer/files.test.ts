@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type } from 'arktype';
 import { parse } from 'csv-parse/sync';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { mockTable } from './mock-table.ts';
 
@@ -141,7 +141,10 @@ describe('An exported file', () => {
   ] as const) {
     it(`gives the same rows and has no formula, ${name} a schema`, async () => {
       const source = mockTable(schema);
-      const rows = fc.sample<{ id: string }>(row, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 400 });
+      const rows = await fc.sample<{ id: string }>(row, {
+        seed: Number(process.env['PROPERTY_SEED'] ?? 1),
+        numRuns: 400,
+      });
       for (const each of new Map(rows.map((it) => [it.id, it])).values()) {
         source.mock.add({ ...each });
       }

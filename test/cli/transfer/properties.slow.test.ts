@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mockTable } from './mock-table.ts';
 import { tables } from './random-schemas.ts';
 
@@ -12,11 +12,10 @@ const numRuns = Number(process.env['PROPERTY_RUNS'] ?? 60);
 /** What people put in the place of a value. None of them is a second spelling of a number, a date or a boolean. */
 const SLIPS = [null, '', ' padded ', { extra: 5 }];
 
-function* cases(isExport: boolean): Generator<{ schema: object; rows: Row[]; random: number }> {
-  for (const [i, { schema, values }] of fc.sample(tables(isExport), { seed, numRuns }).entries()) {
-    const rows = fc
-      .sample(values, { seed: seed + i, numRuns: 5 })
-      .map((row, n) => ({ id: `${n}`, ...(row as object) }));
+async function* cases(isExport: boolean): AsyncGenerator<{ schema: object; rows: Row[]; random: number }> {
+  for (const [i, { schema, values }] of (await fc.sample(tables(isExport), { seed, numRuns })).entries()) {
+    const drawn = await fc.sample(values, { seed: seed + i, numRuns: 5 });
+    const rows = drawn.map((row, n) => ({ id: `${n}`, ...(row as object) }));
     yield { schema, rows, random: seed + i };
   }
 }
@@ -53,14 +52,14 @@ function dumpOf(rows: readonly Row[], format: 'csv' | 'jsonl'): string {
 }
 
 /** Copies a row with one value replaced, or with its field renamed. */
-function withSlip(row: Row, random: number): Row {
+async function withSlip(row: Row, random: number): Promise<Row> {
   const copy = structuredClone(row);
   const places = (value: unknown): Array<[Record<string, unknown>, string]> =>
     isContainer(value)
       ? Object.keys(value).flatMap((name) => [[value, name] as [typeof value, string], ...places(value[name])])
       : [];
   const all = places(copy).slice(1);
-  const [place, kind] = fc.sample(fc.noBias(fc.nat()), { seed: random, numRuns: 2 }) as [number, number];
+  const [place, kind] = (await fc.sample(fc.noBias(fc.nat()), { seed: random, numRuns: 2 })) as [number, number];
   const [parent, name] = all[place % all.length] ?? [copy, 'f0'];
   const slip = SLIPS[kind % (SLIPS.length + 1)];
   if (slip === undefined && !Array.isArray(parent)) {
@@ -85,7 +84,7 @@ function assertKept(given: unknown, stored: unknown, context: string): void {
 
 describe('With generated schemas', () => {
   it('a dump of valid rows arrives equal', async () => {
-    for (const { schema, rows } of cases(false)) {
+    for await (const { schema, rows } of cases(false)) {
       for (const format of ['csv', 'jsonl'] as const) {
         const target = mockTable(schema);
         const file = dumpOf(rows, format);
@@ -99,11 +98,11 @@ describe('With generated schemas', () => {
 
   it('each value of a row with a slip is kept, or the import stops with its line and column', async () => {
     const outcomes = { kept: 0, stopped: 0 };
-    for (const { schema, rows, random } of cases(false)) {
+    for await (const { schema, rows, random } of cases(false)) {
       const target = mockTable(schema);
       for (const [i, valid] of rows.entries()) {
         const format = i % 2 === 0 ? 'jsonl' : 'csv';
-        const row = withSlip(valid, 5 * random + i);
+        const row = await withSlip(valid, 5 * random + i);
         const file = dumpOf([row], format);
         const error = await target.load(file, { format, dialect: 'database' }).then(
           () => undefined,
@@ -126,7 +125,7 @@ describe('With generated schemas', () => {
   });
 
   it('whatever is exported is imported equal, and has no difference to replace', async () => {
-    for (const { schema, rows, random } of cases(true)) {
+    for await (const { schema, rows, random } of cases(true)) {
       const kind = random % 4 === 0 ? (row: object): object => row : schema;
       const source = mockTable(kind);
       for (const row of rows) {

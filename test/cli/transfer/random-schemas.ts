@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 
 /** A schema, and values that it keeps unchanged. */
@@ -73,7 +73,9 @@ export function tables(isExport: boolean): fc.Arbitrary<Field> {
     return fc.oneof(scalar, scalar, scalar, list, objectAt(depth - 1, {}));
   };
   const objectAt = (depth: number, start: Record<string, z.ZodType>): fc.Arbitrary<Field> => {
-    const field = fc.tuple(fieldAt(depth), fc.nat(6), fc.nat()).map(([each, kind, seed]) => modified(each, kind, seed));
+    const field = fc
+      .tuple(fieldAt(depth), fc.nat(6))
+      .chain(([each, kind]) => each.values.map((fallback) => modified(each, kind, fallback)));
     const fields = fc.array(field, { minLength: 1, maxLength: 4 });
     const variants = fc.tuple(fields, fields).map((both) => {
       const [one, other] = both.map((each, i) => objectOf(each, start, `${i + 1}`));
@@ -85,9 +87,8 @@ export function tables(isExport: boolean): fc.Arbitrary<Field> {
   return objectAt(2, { id: z.string() });
 }
 
-function modified(field: Field, kind: number, seed: number): Field {
+function modified(field: Field, kind: number, fallback: unknown): Field {
   const { schema, values } = field;
-  const [fallback] = fc.sample(values, { seed, numRuns: 1 });
   const nullable = fc.option(values, { freq: 3 });
   const kinds = [
     { schema: schema.nullable(), values: nullable },

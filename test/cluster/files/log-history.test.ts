@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { strayLogRemovals } from '../../../scripts/check/log-removals.ts';
 import { type LogHistory, liveHistory, type Proof, prove, type TermMark } from '../../../src/cluster/files/mod.ts';
 
@@ -39,7 +39,7 @@ describe('The proof that a log contains an old one', () => {
     it(`is '${proof}' for ${what}`, () => assert.equal(prove({ ...OLD, ...old }, log), proof));
   }
 
-  it('is never wrong about two logs with a common beginning, whichever marks are lost', () => {
+  it('is never wrong about two logs with a common beginning, whichever marks are lost', async () => {
     // A log has an entry for each 96 bytes, which names the leader that wrote it.
     const terms = fc.array(fc.integer({ min: 1, max: 4 }), { maxLength: 3 });
     const entriesOf = (lengths: number[], first: number) => lengths.flatMap((n, i) => Array(n).fill(first + i));
@@ -51,11 +51,8 @@ describe('The proof that a log contains an old one', () => {
       terms,
       terms,
       terms,
-      fc.nat(),
-      fc.nat(),
-      fc.nat(),
-      fc.nat(),
-      (common, a, b, ...draws) => {
+      fc.tuple(fc.nat(), fc.nat(), fc.nat(), fc.nat()),
+      (common, a, b, draws) => {
         const base = entriesOf([1, ...common], 1);
         const [old, log] = [a, b].map((own, i) => [
           ...base.slice(0, 1 + (draws[i]! % base.length)),
@@ -73,7 +70,7 @@ describe('The proof that a log contains an old one', () => {
         assert.notEqual(proof, isContained ? 'lacks' : 'contains');
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 3000 });
+    await fc.assert(property, { seed: 1, numRuns: 3000 });
   });
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import { NodeStateFile } from '../../../src/cluster/files/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
@@ -45,8 +45,8 @@ describe('NodeStateFile', () => {
     throwsCode('ENOENT', () => new NodeStateFile(oneHost().platform, DIR, false, 0));
   });
 
-  it('keeps the last vote in a crash at any moment', () => {
-    fc.assert(
+  it('keeps the last vote in a crash at any moment', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e6 }), fc.nat(5), (seed, votes) => {
         const { host, platform, restart } = oneHost(seed);
         const file = opened(platform);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import { EntryType, formatEntry, RecordingLog, type Snapshot } from '../../../src/cluster/files/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
@@ -303,8 +303,8 @@ function play(log: RecordingLog, steps: readonly string[], afterStep: () => void
 }
 
 describe('the file recording.log', () => {
-  it('has the same entries after it was written and read', () => {
-    fc.assert(
+  it('has the same entries after it was written and read', async () => {
+    await fc.assert(
       fc.property(history, (steps) => {
         const { platform } = oneHost();
         const log = opened(platform);
@@ -317,8 +317,8 @@ describe('the file recording.log', () => {
     );
   });
 
-  it('has all forced entries after a crash, and accepts new ones', () => {
-    fc.assert(
+  it('has all forced entries after a crash, and accepts new ones', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e6 }), history, fc.nat(30), (seed, steps, forcedSteps) => {
         const { host, platform, restart } = oneHost(seed);
         const log = opened(platform);
@@ -475,8 +475,8 @@ describe('the file recording.log', () => {
     );
   });
 
-  it('is opened or refused whatever bytes it contains', () => {
-    fc.assert(
+  it('is opened or refused whatever bytes it contains', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 1024 }), (bytes) => {
         const { platform } = oneHost();
         platform.files.writeWhole(PATH, bytes);

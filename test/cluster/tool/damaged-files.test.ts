@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AeronError } from '../../../src/agrona/mod.ts';
 import { ClusterComponentType, ClusterMarkFile, RecordingLog } from '../../../src/cluster/files/mod.ts';
 import { CLUSTER_TOOL, runClusterTool } from '../../../src/cluster/tool/mod.ts';
@@ -36,12 +36,12 @@ function place(): Platform {
 }
 
 describe('runClusterTool on damaged files', () => {
-  it('always ends with an error message', () => {
+  it('always ends with an error message', async () => {
     const names = place().files.list(DIR);
     const commands = CLUSTER_TOOL.commands.map((command) =>
       command === 'recovery-plan' ? 'recovery-plan 1' : command,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...names), damage, fc.constantFrom(...commands), (name, harm, command) => {
         const platform = place();
         const path = `${DIR}/${name}`;

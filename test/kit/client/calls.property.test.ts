@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Calls } from '../../../src/kit/client/mod.ts';
 import { CallError } from '../../../src/kit/definition/mod.ts';
 import type { CallBatch } from '../../../src/kit/encoding/mod.ts';
@@ -155,8 +155,8 @@ const step = fc.oneof(
 );
 
 describe('The calls of a service client', () => {
-  it('are applied at most once and in order, and answered once, whatever messages are lost or repeated', () => {
-    fc.assert(
+  it('are applied at most once and in order, and answered once, whatever messages are lost or repeated', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const world = new World();
         for (const take of steps) {

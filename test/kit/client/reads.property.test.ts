@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Calls, type Outcome } from '../../../src/kit/client/calls.ts';
 import * as Messages from '../../../src/kit/client/messages.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
@@ -104,12 +104,12 @@ function run(steps: readonly Step[], leader?: Leader) {
   return { made, logged, applied: (core.state.raw as { ids: number[] }).ids };
 }
 
-function check(
+async function check(
   kinds: readonly Step[],
   isSeen: (command: number, query: number) => boolean,
   leader?: Leader,
   mayFail = false,
-): void {
+): Promise<void> {
   const property = fc.property(fc.array(fc.constantFrom(...kinds), { maxLength: 150, size: 'max' }), (steps) => {
     const { made, applied } = run(steps, leader);
     assert.deepEqual(
@@ -127,16 +127,16 @@ function check(
       }
     }
   });
-  fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 500 });
+  await fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 500 });
 }
 
 describe('A client that sends queries as reads', () => {
-  it('sees exactly its earlier commands', () => {
-    check(STEPS, () => true);
-    check(STEPS, () => true, 'current');
+  it('sees exactly its earlier commands', async () => {
+    await check(STEPS, () => true);
+    await check(STEPS, () => true, 'current');
   });
 
-  it('keeps the queries of a gateway out of the log, and lets only independent commands pass them', () => {
+  it('keeps the queries of a gateway out of the log, and lets only independent commands pass them', async () => {
     const steps = fc.array(fc.constantFrom(...SHARED), { maxLength: 100, size: 'max' });
     const property = fc.property(steps, (each) => {
       const { made, logged, applied } = run(each);
@@ -146,17 +146,17 @@ describe('A client that sends queries as reads', () => {
       }
       assert.equal(applied.length, made.filter(({ name }) => name === 'add').length);
     });
-    fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 200 });
-    check([...SHARED, ...FAULTS], (command, query) => command < query);
+    await fc.assert(property, { seed: Number(process.env['PROPERTY_SEED'] ?? 1), numRuns: 200 });
+    await check([...SHARED, ...FAULTS], (command, query) => command < query);
   });
 
   for (const leader of ['current', 'earlier', 'replaced'] as const) {
-    it(`never sees a later command, despite losses and refusals, with the ${leader} leader`, () => {
-      check([...STEPS, ...STEPS, ...FAULTS], () => true, leader, leader !== 'earlier');
+    it(`never sees a later command, despite losses and refusals, with the ${leader} leader`, async () => {
+      await check([...STEPS, ...STEPS, ...FAULTS], () => true, leader, leader !== 'earlier');
     });
   }
 
-  it('has each accepted command applied once, and seen by its later queries, despite losses and refusals', () => {
-    check([...STEPS, ...STEPS, ...FAULTS], (command, query) => command < query);
+  it('has each accepted command applied once, and seen by its later queries, despite losses and refusals', async () => {
+    await check([...STEPS, ...STEPS, ...FAULTS], (command, query) => command < query);
   });
 });

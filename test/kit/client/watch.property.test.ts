@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encode } from '../../../src/kit/encoding/mod.ts';
 import { defineService, Rejection, watch } from '../../../src/kit/mod.ts';
 import { mockCluster } from '../../../src/kit/testing/mod.ts';
@@ -112,7 +112,7 @@ describe('after random commands, each watch equals its query run afresh', () => 
   ] as const) {
     it(title, async () => {
       const bursts = fc.array(fc.array(command, { minLength: 1, maxLength: 2 }), { minLength: 15, maxLength: 20 });
-      const property = fc.asyncProperty(bursts, async (all) => {
+      const property = fc.property(bursts, async (all) => {
         const mock = mockCluster(serviceOf(length));
         const watches = INPUTS.map((input) => ({ input, ...collect(watch(mock).read(input)) }));
         for (const burst of all) {

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import vm from 'node:vm';
 import * as cborg from 'cborg';
 import { bigIntDecoder, bigNegIntDecoder } from 'cborg/taglib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkEncoded, decode, encode, hashOf } from '../../../src/kit/encoding/mod.ts';
 import { AeronError } from '../../../src/platform/mod.ts';
 import { plainValue } from './plain-values.ts';
@@ -14,8 +14,8 @@ const refuses = (value: unknown, message: RegExp) =>
   assert.throws(() => encode(value), { code: 'NOT_PLAIN_DATA', message });
 
 describe('encoding of plain data', () => {
-  it('returns every value unchanged', () => {
-    fc.assert(
+  it('returns every value unchanged', async () => {
+    await fc.assert(
       fc.property(plainValue, (value) => {
         const bytes = encode(value);
         checkEncoded(bytes);
@@ -40,9 +40,9 @@ describe('encoding of plain data', () => {
     }
   });
 
-  it('caches short texts correctly, whatever bytes follow them', () => {
+  it('caches short texts correctly, whatever bytes follow them', async () => {
     const unit = fc.constantFrom('\0', 'a', 'b', 'é');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit, maxLength: 13 })), (texts) => {
         assert.deepEqual(decode(encode(texts)), texts);
         assert.deepEqual(
@@ -62,7 +62,7 @@ describe('encoding of plain data', () => {
     }
   });
 
-  it('writes CBOR that another implementation can read', () => {
+  it('writes CBOR that another implementation can read', async () => {
     // cborg returns one and the same object for all empty byte strings, which would be one key.
     const keyOf = (key: unknown) => (key instanceof Uint8Array ? key.slice() : key);
     const twoEmptyKeys = new Map([
@@ -77,7 +77,7 @@ describe('encoding of plain data', () => {
       259: (read: cborg.TagDecodeControl) => new Map(read.entries().map(([key, value]) => [keyOf(key), value])),
       273: (read: () => unknown) => decode(Buffer.concat([Buffer.from('d90111', 'hex'), cborg.encode(read())])),
     };
-    fc.assert(
+    await fc.assert(
       fc.property(plainValue, (value) => {
         assert.deepStrictEqual(cborg.decode(encode(value), { strict: true, tags }), value);
       }),
@@ -214,7 +214,7 @@ describe('decoding of untrusted bytes', () => {
     });
   });
 
-  it('throws MALFORMED_DATA, or returns a value that encodes to the same bytes', () => {
+  it('throws MALFORMED_DATA, or returns a value that encodes to the same bytes', async () => {
     const damaged = fc
       .tuple(plainValue, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 }))
       .map(([value, changes]) => {
@@ -225,7 +225,7 @@ describe('decoding of untrusted bytes', () => {
         return bytes;
       });
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(damaged, fc.uint8Array({ maxLength: 30 })), (bytes) => {
         let value: unknown;
         try {

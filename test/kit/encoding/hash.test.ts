@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decode, encode, hashOf } from '../../../src/kit/encoding/mod.ts';
 import { plainValue } from './plain-values.ts';
 
 describe('the hash of plain data', () => {
-  it('is equal for values with the same encoding, and for no others', () => {
-    fc.assert(
+  it('is equal for values with the same encoding, and for no others', async () => {
+    await fc.assert(
       fc.property(plainValue, plainValue, fc.integer(), (a, b, seed) => {
         const bytes = encode(a);
         assert.equal(hashOf(decode(bytes), seed), hashOf(a, seed));

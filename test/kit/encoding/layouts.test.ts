@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decode, encode, hashOf, hashOfFields, Layout } from '../../../src/kit/encoding/mod.ts';
 import { plainValue } from './plain-values.ts';
 
@@ -25,8 +25,8 @@ const name = fc.oneof(fc.constantFrom('a', 'b', 'c'), fc.constantFrom(...ODD_NAM
 const record = fc.array(fc.tuple(name, plainValue), { maxLength: 6 }).map((entries) => Object.fromEntries(entries));
 
 describe('Objects with the same names', () => {
-  it('are decoded alike the first time and later, whatever their names', () => {
-    fc.assert(
+  it('are decoded alike the first time and later, whatever their names', async () => {
+    await fc.assert(
       fc.property(record, record, (one, other) => {
         const bytes = encode([...often(one), other, one]);
         const all = decode(bytes) as object[];
@@ -70,8 +70,8 @@ describe('Objects with the same names', () => {
     }
   });
 
-  it('have the hash of the object that they make', () => {
-    fc.assert(
+  it('have the hash of the object that they make', async () => {
+    await fc.assert(
       fc.property(record, (object) => {
         assert.equal(hashOfFields(new Layout(Object.keys(object)), Object.values(object), 5), hashOf(object, 5));
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Keys that mean something to the language, or that it puts in an order of its own. */
 const key = fc.oneof(

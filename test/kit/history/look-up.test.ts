@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { changesOf } from '../../../src/kit/history/differences.ts';
 import { writtenPart } from '../../../src/kit/history/index-paths.ts';
 import { look, pathIn } from '../../../src/kit/history/look.ts';
@@ -188,7 +188,7 @@ describe('A grid', () => {
     }
   });
 
-  it('finds every row by what it shows of it, once, and pages like the index', () => {
+  it('finds every row by what it shows of it, once, and pages like the index', async () => {
     const field = fc.oneof(
       fc.constantFrom<Field>(null, true, 'true', 10, 10n, '10', '100', Uint8Array.of(16)),
       fc.string({ unit: 'binary', maxLength: 3 }),
@@ -203,7 +203,7 @@ describe('A grid', () => {
         : value instanceof Date
           ? value.toJSON()
           : String(value);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(field, field), { minLength: 1, maxLength: 12 }), (pairs) => {
         const state = { t: mixed.from(pairs, ([a, b], id) => ({ id, a, b })) };
         const idsOf = (path: string, find: string[]): unknown[] => {

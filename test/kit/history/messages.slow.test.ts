@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ROOT } from '../../../scripts/run.ts';
 import { ClusterClient } from '../../../src/cluster/client/mod.ts';
 import { messagesOf } from '../../../src/kit/history/mod.ts';
@@ -114,10 +114,10 @@ describe('An SBE message that is decoded by its schema', () => {
     );
   });
 
-  it('is refused in words when it is damaged', () => {
+  it('is refused in words when it is damaged', async () => {
     const { length } = newOrder();
     assert.throws(() => decodeSbe(schema, newOrder().subarray(0, length - 1)), /before its last field/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(length - 1), fc.constantFrom(0, 1, 127, 255), (index, byte) => {
         try {
           decodeSbe(schema, newOrder().fill(byte, index, index + 2));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { stateDifference } from '../../../src/cli/cluster/describe-kit.ts';
 import type { ExclusivePublication } from '../../../src/client/mod.ts';
@@ -85,7 +85,7 @@ describe('Looking at a table', () => {
   it('pages through the keys that begin with a text', () => {
     const state = { pairs: pairs.from([1, 12, 1n, '0', '1', '1é', '21'].map((a) => ({ a, b: 0 }))) };
     const found: string[] = [];
-    for (let offset: number | undefined = 0; offset !== undefined; ) {
+    for (let offset: number | undefined = 0; offset !== undefined;) {
       const page = look(values, state, 'pairs', AT, { search: '1', offset, limit: 1 });
       found.push(page.children[0]!.key);
       offset = page.next;
@@ -93,7 +93,7 @@ describe('Looking at a table', () => {
     assert.deepEqual(found, ['[1, 0]', '[1n, 0]', '["1", 0]', '["1é", 0]']);
   });
 
-  it('gives every key a path that leads to its row and its history', () => {
+  it('gives every key a path that leads to its row and its history', async () => {
     const field = fc.oneof(
       fc.string(),
       fc.string({ unit: 'binary' }),
@@ -103,7 +103,7 @@ describe('Looking at a table', () => {
       fc.date({ noInvalidDate: true }),
       fc.uint8Array(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(field, (a) => {
         const state = { pairs: pairs.from([1, 2].map((b) => ({ a, b }))) };
         const { path } = look(values, state, 'pairs', AT, {}).children[1]!;
@@ -163,11 +163,11 @@ describe('The changes to a table', () => {
       assert.deepEqual(changesBy(large, 'items.get("7")', handler), []);
     }));
 
-  it('equal those to a Map', () => {
+  it('equal those to a Map', async () => {
     const rows = fc
       .array(fc.tuple(fc.nat(20), fc.nat(1)))
       .map((list) => new Map(list.map(([id, count]) => [id, item(id, count)])));
-    fc.assert(
+    await fc.assert(
       fc.property(rows, rows, (a, b) => {
         const expected = differences(a, b).sort();
         assert.deepEqual(

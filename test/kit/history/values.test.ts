@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AppliedCall, BRIEF, type CallFacts, FULL } from '../../../src/kit/history/applied-call.ts';
 import { changesOf, compare } from '../../../src/kit/history/differences.ts';
 import { look } from '../../../src/kit/history/look.ts';
@@ -35,13 +35,13 @@ describe('A path', () => {
     assert.deepEqual(parsePath(' '), []);
   });
 
-  it('is printed without control characters, and read again', () => {
+  it('is printed without control characters, and read again', async () => {
     const key = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.double({ noNaN: false }).filter((n) => n !== 0),
       fc.bigInt(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(key, fc.constantFrom<unknown>({}, new Map(), new Set()), (each, container) => {
         const printed = pathTo('', container, each);
         assert.doesNotMatch(printed, /[\p{Cc}\u202e]/u);
@@ -85,7 +85,7 @@ describe('A page of the state', () => {
 
   it('finds each matching key once, the exact one first', () => {
     const found: string[] = [];
-    for (let offset: number | undefined = 0; offset !== undefined; ) {
+    for (let offset: number | undefined = 0; offset !== undefined;) {
       const { children, next }: ReturnType<typeof page> = page({ search: 'Key1234', offset, limit: found.length || 1 });
       found.push(...children.map(({ key }) => key));
       offset = next;
@@ -144,7 +144,7 @@ describe('The changes of a call', () => {
     );
   });
 
-  it('are those between copies of the state, for any handler and path', () => {
+  it('are those between copies of the state, for any handler and path', async () => {
     const initial = () => ({
       map: new Map([0, 1, 2].map((n) => [`k${n}`, { n, list: [n] }])),
       list: [0, 1, 2, 3].map((n) => ({ n, list: [n] })),
@@ -189,7 +189,7 @@ describe('The changes of a call', () => {
       const keys = parsePath(path.replace('record[1]', 'record["1"]').replace('list["1"]', 'list[1]'));
       return keys.reduce((value, key) => values.child(value, key), root);
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(call, { maxLength: 4 }), (calls) => {
         const state = new TrackedState(initial());
         for (const [path, program] of calls) {

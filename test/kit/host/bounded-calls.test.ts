@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { decode, encode, type LogFormat, unorderedHashOf } from '../../../src/kit/encoding/mod.ts';
 import type { Answers, Question } from '../../../src/kit/host/machine/answers.ts';
@@ -153,11 +153,11 @@ describe('Log format 5', () => {
 });
 
 describe('The queries of one message', () => {
-  it('have the same results in a copy as in the member, and leave the copy equal to it', () => {
+  it('have the same results in a copy as in the member, and leave the copy equal to it', async () => {
     const calls = fc.array(fc.constantFrom<unknown[]>(['draw'], [['draw', 'key']], ['drop'], ['refuse'], ['all']), {
       maxLength: 12,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(calls, (calls) => {
         const [member, copy] = [newCore(), newCore()];
         copy.openClient(SENDER, at(64));

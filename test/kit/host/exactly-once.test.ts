@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineService } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
 
@@ -22,7 +22,7 @@ interface Sent {
 const ADDS_AND_QUERIES = (sequence: number) => (sequence % 3 === 0 ? ['size'] : ['add', sequence]);
 
 describe('each call to a service', () => {
-  it('is applied once and in order, whatever is lost, repeated or delayed, and whenever the member restarts', () => {
+  it('is applied once and in order, whatever is lost, repeated or delayed, and whenever the member restarts', async () => {
     const event = fc.oneof(
       {
         weight: 5,
@@ -36,7 +36,7 @@ describe('each call to a service', () => {
       { weight: 3, arbitrary: fc.record({ kind: fc.constant('again' as const), index: fc.nat() }) },
       { weight: 1, arbitrary: fc.record({ kind: fc.constant('restart' as const) }) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const service = new ScriptedService(journal);
         const id = service.open();

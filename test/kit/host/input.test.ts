@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as Messages from '../../../src/kit/client/messages.ts';
 import { openClient } from '../../../src/kit/client/messages.ts';
 import { CallsEncoder, FollowEncoder, MessageHeaderEncoder, UnfollowEncoder } from '../../../src/kit/codecs/mod.ts';
@@ -92,13 +92,13 @@ describe('messages of service clients', () => {
     assert.equal(decodeMessage(unfollow.buffer, 0, unfollow.limit), undefined);
   });
 
-  it('are recognised as malformed when they are truncated or damaged, whatever follows them in the log', () => {
+  it('are recognised as malformed when they are truncated or damaged, whatever follows them in the log', async () => {
     for (let length = 0; length < calls.limit; length++) {
       const message = decodeMessage(calls.buffer, 0, length);
       assert.deepEqual(message?.kind === 'calls' ? message.calls : undefined, message && [undefined]);
     }
     const change = fc.tuple(fc.nat(calls.limit - 1), fc.nat(255));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 4 }), (changes) => {
         const bytes = Uint8Array.from(calls.buffer.u8);
         for (const [index, value] of changes) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { keyDigest } from '../../../src/kit/encoding/key-digest.ts';
 import { encode, type LogFormat, OutcomeCode } from '../../../src/kit/encoding/mod.ts';
 import { UNKNOWN_OUTCOME } from '../../../src/kit/host/machine/outcome-encoding.ts';
@@ -40,7 +40,7 @@ describe('explicit idempotency keys in log format 5', () => {
     }
   });
 
-  it('behave like a Map, need no more memory than is counted, and have the same bytes after a restart', () => {
+  it('behave like a Map, need no more memory than is counted, and have the same bytes after a restart', async () => {
     const step = fc.record({
       lengths: fc.array(fc.constantFrom(1, 2, 3, 9, 30, 700, 32_719, 65_487, 70_000), { maxLength: 20 }),
       keyAge: fc.nat(20),
@@ -72,7 +72,7 @@ describe('explicit idempotency keys in log format 5', () => {
         assert.ok(inner.reduce((sum, { buffer }) => sum + buffer.byteLength, 0) <= running.length);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 12 });
+    await fc.assert(property, { seed: 1, numRuns: 12 });
   });
 
   it('are found after terabytes of earlier keys', () => {

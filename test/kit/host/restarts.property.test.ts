@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Context, defineService, Rejection, topic } from '../../../src/kit/mod.ts';
 import { ScriptedService } from './core-script.ts';
 
@@ -84,9 +84,9 @@ function checkCounts({ core }: ScriptedService): void {
 }
 
 describe('a member that restarts after each message', () => {
-  it('answers like one that never does, and both know how much data they have, whatever limits were reached', () => {
+  it('answers like one that never does, and both know how much data they have, whatever limits were reached', async () => {
     const reached = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
         const members = [new ScriptedService(busy), new ScriptedService(busy)] as const;
         const ids: number[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { type Timer, Timers } from '../../../src/kit/host/machine/timers.ts';
 import { type Context, type Duration, defineService, effect } from '../../../src/kit/mod.ts';
@@ -286,13 +286,13 @@ describe('a timer that meets a limit', () => {
 });
 
 describe('the heap of service timers', () => {
-  it('returns them in order, whatever was added and cancelled, and can be rebuilt', () => {
+  it('returns them in order, whatever was added and cancelled, and can be rebuilt', async () => {
     const step = fc.record({
       action: fc.constantFrom('add', 'add', 'take', 'cancel'),
       key: fc.integer({ min: 0, max: 9 }),
       deadlineMs: fc.integer({ min: 0, max: 20 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
         const timers = new Timers();
         let model: Timer[] = [];

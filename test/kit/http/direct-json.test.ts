@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { receive, type ServiceMessages } from '../../../src/kit/client/messages.ts';
 import { MessageHeaderEncoder, ResultsEncoder } from '../../../src/kit/codecs/mod.ts';
 import { encode, JsonText } from '../../../src/kit/encoding/mod.ts';
@@ -72,7 +72,7 @@ function compare(payload: Uint8Array, acceptsJson = (_sequence: number) => true)
 }
 
 describe('a result that a gateway does not decode', () => {
-  it('has the same JSON as a decoded one, in both forms', () => {
+  it('has the same JSON as a decoded one, in both forms', async () => {
     const outcome = fc.oneof(
       { arbitrary: fc.tuple(fc.constant(0), result), weight: 8 },
       fc.tuple(fc.nat(3), plainValue),
@@ -82,11 +82,11 @@ describe('a result that a gateway does not decode', () => {
     const property = fc.property(fc.array(outcome, { maxLength: 4 }), (outcomes) => {
       directCount += compare(encode(outcomes), (sequence) => sequence !== 3);
     });
-    fc.assert(property, { seed: SEED, numRuns: 1500 });
+    await fc.assert(property, { seed: SEED, numRuns: 1500 });
     assert(directCount > 1000, `only ${directCount} results were converted`);
   });
 
-  it('is refused if a decoded one is', () => {
+  it('is refused if a decoded one is', async () => {
     const bytes = [
       0, 1, 0x17, 0x18, 0x19, 0x1b, 0x1f, 0x31, 0x3b, 0x61, 0x62, 0x78, 0x80, 0xa1, 0xc1, 0xed, 0xf7, 0xf9, 0xfa, 0xfb,
     ];
@@ -100,7 +100,7 @@ describe('a result that a gateway does not decode', () => {
         compare(payload.with((place + byte) % payload.length, byte));
       }
     });
-    fc.assert(property, { seed: SEED, numRuns: 200 });
+    await fc.assert(property, { seed: SEED, numRuns: 200 });
   });
 
   it('is decoded if its encoding is not the only one of its value', () => {

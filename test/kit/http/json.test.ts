@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encode } from '../../../src/kit/encoding/mod.ts';
 import { fromJson, toJson } from '../../../src/kit/http/mod.ts';
 import { plainValue } from '../encoding/plain-values.ts';
 
 describe('plain data as JSON', () => {
-  it('comes back exactly, in the same order', () => {
+  it('comes back exactly, in the same order', async () => {
     const lookAlike = fc.dictionary(fc.constantFrom('$', '$$', '$bigint', '$$map', '$undefined', 'a$'), plainValue);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(plainValue, lookAlike), (value) => {
         assert.deepEqual(encode(fromJson(toJson(value))), encode(value));
       }),

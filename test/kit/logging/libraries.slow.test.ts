@@ -21,8 +21,8 @@ const USES = {
   counter: `import { Counter } from 'prom-client'; const calls = new Counter({ name: 'calls', help: 'h' }); export default () => calls.inc();`,
   timer: `import { Histogram } from 'prom-client'; const time = new Histogram({ name: 'time', help: 'h' }); export default () => time.startTimer()();`,
   span: `import { trace } from '@opentelemetry/api'; export default () => trace.getTracer('app').startActiveSpan('work', (span) => span.end());`,
-  spanOfSdk: `import { BatchSpanProcessor, InMemorySpanExporter, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
-    const provider = new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new InMemorySpanExporter(), { maxExportBatchSize: 2 })] });
+  spanOfSdk: `import { BatchSpanProcessor, InMemorySpanExporter, TracerProvider } from '@opentelemetry/sdk-trace';
+    const provider = new TracerProvider({ spanProcessors: [new BatchSpanProcessor({ exporter: new InMemorySpanExporter(), maxExportBatchSize: 2 })] });
     export default () => provider.getTracer('app').startSpan('work').end();`,
   // It fills a pool at its first call, as nanoid does.
   ids: `export { default } from 'nanoid';`,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type LogFormat, OutcomeCode, slotKey } from '../../../src/kit/encoding/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { httpClient } from '../../../src/kit/remote/mod.ts';
@@ -26,7 +26,7 @@ function scripted(format: LogFormat = 5) {
 }
 
 describe('automatic idempotency keys', () => {
-  it('apply no call twice, however late its duplicate, across snapshots and the switch of the log format', () => {
+  it('apply no call twice, however late its duplicate, across snapshots and the switch of the log format', async () => {
     const steps = fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 1, max: 12 }), fc.boolean()), {
       minLength: 20,
     });
@@ -49,7 +49,7 @@ describe('automatic idempotency keys', () => {
       }
       assert.deepEqual([...restarted.script.core.keys], [...running.script.core.keys]);
     });
-    fc.assert(property, { seed: 1, numRuns: 50 });
+    await fc.assert(property, { seed: 1, numRuns: 50 });
   });
 
   it('keep one outcome for each slot, which expires like others', () => {

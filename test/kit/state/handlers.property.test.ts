@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeepStrictEqual, types } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { produce, setAutoFreeze } from 'immer';
 // @ts-expect-error It has no types here, and a test of every function of it needs none.
 import _ from 'lodash';
@@ -312,8 +312,8 @@ const outcomeOf = (work: () => unknown): unknown => {
 };
 
 describe('a handler on a tracked state', () => {
-  it('sees and leaves the same as on plain data, whatever it reads, writes and throws', () => {
-    fc.assert(
+  it('sees and leaves the same as on plain data, whatever it reads, writes and throws', async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(
           fc.constantFrom('a', 'b', 'c', '1.5', '7'),

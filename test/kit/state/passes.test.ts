@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decode, encode } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 
@@ -59,8 +59,8 @@ const step = fc.record({
 });
 
 describe('handlers that pass over many objects, call after call', () => {
-  it('see what they see on plain data, also through selectors that remember their results', () => {
-    fc.assert(
+  it('see what they see on plain data, also through selectors that remember their results', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) => {
         const plain = stateOf();
         const tracked = new TrackedState(stateOf());
@@ -87,8 +87,8 @@ describe('handlers that pass over many objects, call after call', () => {
     );
   });
 
-  it('have the same hash on a member that has just started, and on one that has answered queries', () => {
-    fc.assert(
+  it('have the same hash on a member that has just started, and on one that has answered queries', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) => {
         const leader = new TrackedState(stateOf());
         for (const { change, place } of steps) {

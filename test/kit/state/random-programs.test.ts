@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decode, encode, roughLength } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 import { plainValue } from '../encoding/plain-values.ts';
@@ -168,10 +168,10 @@ function outcome(work: () => unknown): unknown {
 }
 
 describe('random programs on a tracked state', () => {
-  it('have the same results as on plain data, return by how much it has grown, and change nothing after a rollback', () => {
+  it('have the same results as on plain data, return by how much it has grown, and change nothing after a rollback', async () => {
     let refused = 0;
     let removed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.record({ root: fc.constant(null), map: plainValue, list: fc.array(plainValue) }),
         fc.array(fc.array(step, { maxLength: 12 }), { maxLength: 4 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import { defineService } from '../../../src/kit/definition/mod.ts';
 import { encode } from '../../../src/kit/encoding/mod.ts';
@@ -19,8 +19,8 @@ const stateOf = (values: readonly unknown[]) =>
 const assertEncodes = (array: readonly unknown[]) => assert.deepEqual(encode(array), encode([...array]));
 
 describe('The rows that a query returns', () => {
-  it('are encoded like any other objects', () => {
-    fc.assert(
+  it('are encoded like any other objects', async () => {
+    await fc.assert(
       fc.property(fc.array(plainValue, { minLength: 4 }), (values) =>
         assertEncodes(stateOf(values).readable.rows.range()),
       ),
@@ -79,8 +79,8 @@ describe('A query that only returns a range', () => {
     return (name: string, input?: unknown) => scripted.call(scripted.open(), 1, [[name, input]])[0] as unknown[];
   };
 
-  it('has the answer of one that looks at the rows', () => {
-    fc.assert(
+  it('has the answer of one that looks at the rows', async () => {
+    await fc.assert(
       fc.property(fc.array(plainValue, { minLength: 4 }), fc.integer({ min: 1, max: 12 }), (values, limit) => {
         const answer = answersOf(values);
         assert.deepEqual(encode(answer('range', limit)), encode(answer('rangeSeen', limit)));
@@ -138,9 +138,9 @@ describe('A table with a Zod schema', () => {
     }
   };
 
-  it('gives the results, errors, hashes and pages that it would if Zod checked every write', () => {
+  it('gives the results, errors, hashes and pages that it would if Zod checked every write', async () => {
     const parses = [0, 0];
-    fc.assert(
+    await fc.assert(
       fc.property(zodRows, fc.constantFrom(6, 7, 9), ({ schema, stored, inserted, changes }, format) => {
         const [fast, slow] = [schema, schema.refine(() => true)].map((own, side) => {
           const safeParse = (row: unknown): unknown => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hashOf, roughLength } from '../../../src/kit/encoding/mod.ts';
 import { ReadIndex, Reads, TrackedState } from '../../../src/kit/state/mod.ts';
 import { encodeField } from '../../../src/kit/table/keys.ts';
@@ -169,7 +169,7 @@ describe('A table', () => {
     });
   }
 
-  it('orders keys as the language does, and none is the beginning of another', () => {
+  it('orders keys as the language does, and none is the beginning of another', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'\0\x01\x02 a\x7f\x80\xff\u3fff\u4000\udc00\ud800\uffff') });
     const number = fc.oneof(
       fc.double({ noNaN: true }),
@@ -181,7 +181,7 @@ describe('A table', () => {
         const [first, second] = [encodeField(a)!, encodeField(b)!];
         return order(first, second) === order(a, b) && first.startsWith(second) === (order(a, b) === 0);
       };
-      fc.assert(fc.property(value, value, isOrdered), { seed: SEED, numRuns: 2000 });
+      await fc.assert(fc.property(value, value, isOrdered), { seed: SEED, numRuns: 2000 });
     }
   });
 });

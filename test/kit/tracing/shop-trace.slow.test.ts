@@ -14,12 +14,17 @@ import { removeDriversOf } from '../../killed-members.ts';
 import { ownPorts } from '../../ports.ts';
 import { until } from '../../robustness/place.ts';
 
-/** As in docs/build/debugging.md. */
-const TRACING = `import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
-import { BatchSpanProcessor, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
+/** As in docs/build/debugging.md, but it exports sooner. */
+const TRACING = `import { context, propagation, trace } from '@opentelemetry/api';
+import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
+import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 
-const provider = new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())] });
-provider.register();
+const provider = new TracerProvider({ spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter(), scheduledDelayMillis: 100 })] });
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+trace.setGlobalTracerProvider(provider);
 process.once('beforeExit', () => provider.shutdown());`;
 
 const PURCHASE = `POST /api/buy
@@ -97,7 +102,6 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
       PORT: new URL(origin).port,
       GATEWAY_URL: origin,
       OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`,
-      OTEL_BSP_SCHEDULE_DELAY: '100',
     };
     start = (...words) => new Child(words.join(' '), process.execPath, words, environment, project.directory);
     for (const words of [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Range } from '../../../src/operations/continuous/layout.ts';
 import { expire } from '../../../src/operations/continuous/retention.ts';
 import { idOf, MadeUpStore } from './made-up-store.ts';
@@ -16,7 +16,7 @@ async function history(seed: number): Promise<{ made: MadeUpStore; chunks: Store
   const [chunks, snapshots]: [Stored[], Stored[]] = [[], []];
   await made.timeline(1, 0);
   let from = 0;
-  for (const [to, draw] of fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: LENGTH }).entries()) {
+  for (const [to, draw] of (await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: LENGTH })).entries()) {
     const add = async (all: Stored[], start: number, isLost: boolean): Promise<void> => {
       const range = { from: start, to, timeMs: to >> 1 };
       const names = await made.add(1, all === chunks ? 'log' : 'snapshots', range);
@@ -58,7 +58,7 @@ describe('Retention in an object store', () => {
       const [before, intact] = [restorableFrom(0), present(snapshots)];
       const listed = snapshots.filter(({ names }) => objects.has(names[0]!));
       const limit = (max: number) => fc.option(fc.noBias(fc.integer({ min: 1, max })), { nil: Infinity, freq: 3 });
-      const property = fc.asyncProperty(limit(40), limit(LENGTH / 2), limit(500), async (count, ageMs, failsAt) => {
+      const property = fc.property(limit(40), limit(LENGTH / 2), limit(500), async (count, ageMs, failsAt) => {
         for (const [name, bytes] of all) {
           objects.set(name, bytes);
         }

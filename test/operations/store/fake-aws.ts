@@ -61,7 +61,7 @@ export class FakeAws {
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
     return async () => {
       child.stdin.write(`${this.minutes}\n`);
-      return (await lines.next()).value;
+      return (await lines.next()).value!;
     };
   }
 

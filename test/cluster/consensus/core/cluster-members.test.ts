@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClusterMember } from '../../../../src/cluster/consensus/core/cluster-member.ts';
 import {
   determineMember,
@@ -99,8 +99,8 @@ describe('the quorum', () => {
     assert.deepEqual([1, 2, 3, 4, 5, 7].map(quorumThreshold), [1, 2, 2, 3, 3, 4]);
   });
 
-  it('has the greatest position that more than half of the members have reached', () => {
-    fc.assert(
+  it('has the greatest position that more than half of the members have reached', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(1_000), { minLength: 1, maxLength: 9 }), (positions) => {
         const members = membersAt(...positions);
         const threshold = quorumThreshold(members.length);

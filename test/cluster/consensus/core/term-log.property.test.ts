@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TermLog } from '../../../../src/cluster/consensus/core/term-log.ts';
 import { Disk } from './core-node.ts';
 
@@ -22,9 +22,9 @@ function newLog() {
 }
 
 describe('the terms that a member knows', () => {
-  it('are those of its recording log, and follow each other without a gap', () => {
+  it('are those of its recording log, and follow each other without a gap', async () => {
     const step = fc.record({ terms: fc.nat(3), length: fc.nat(2), isEnded: fc.boolean(), cut: fc.option(fc.nat(3)) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         const { disk, log } = newLog();
         let position = 0;

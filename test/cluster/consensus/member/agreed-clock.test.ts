@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ClusterTimeUnit } from '../../../../src/cluster/codecs/mod.ts';
 import { AgreedClock } from '../../../../src/cluster/consensus/member/agreed-clock.ts';
 
@@ -207,13 +207,13 @@ describe('the time on which members agree', () => {
     members.checkError();
   });
 
-  it('follows no huge jump of any clocks, whichever member leads or restarts', () => {
+  it('follows no huge jump of any clocks, whichever member leads or restarts', async () => {
     const event = fc.record({
       leader: fc.nat(2),
       restarted: fc.option(fc.nat(2)),
       days: fc.array(fc.constantFrom(0, 1, 365), { minLength: 3, maxLength: 3 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 20 }), (events) => {
         const members = new Members([0, 0, 0]);
         members.work(1);
@@ -264,7 +264,7 @@ describe('the time on which members agree', () => {
     members.checkSteps(31 * SECOND_MS);
   });
 
-  it('never goes back and is never ahead of the majority, whichever members lead, restart or have a wrong clock', () => {
+  it('never goes back and is never ahead of the majority, whichever members lead, restart or have a wrong clock', async () => {
     const event = fc.record({
       leader: fc.nat(2),
       wrong: fc.nat(2),
@@ -272,7 +272,7 @@ describe('the time on which members agree', () => {
       down: fc.option(fc.nat(2)),
       seconds: fc.integer({ min: 1, max: 20 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 20 }), (events) => {
         const members = new Members([0, 0, 0]);
         for (const { leader, wrong, errorMs, down, seconds } of events) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../../../src/agrona/mod.ts';
 import {
   type BufferClaim,
@@ -196,8 +196,8 @@ const hostileBytes = fc
   });
 
 describe('consensus messages', () => {
-  it('are equal after encoding and decoding', () => {
-    fc.assert(
+  it('are equal after encoding and decoding', async () => {
+    await fc.assert(
       fc.property(message, (sent) => {
         const captured = new Captured();
         const publisher = new ConsensusPublisher({ appVersion: 258, time: () => 2n ** 62n });
@@ -211,8 +211,8 @@ describe('consensus messages', () => {
     );
   });
 
-  it('are malformed when they are truncated', () => {
-    fc.assert(
+  it('are malformed when they are truncated', async () => {
+    await fc.assert(
       fc.property(message, fc.integer({ min: 1, max: 200 }), (sent, missing) => {
         const captured = new Captured();
         new ConsensusPublisher({ appVersion: 258, time: () => 1n }).send(captured.publication, sent);
@@ -272,8 +272,8 @@ describe('consensus messages', () => {
     assert.equal(publisher.send(undefined, { type: 'stopCatchup', leadershipTermId: 0, followerMemberId: 0 }), false);
   });
 
-  it('are reported and dropped when they do not belong to this protocol', () => {
-    fc.assert(
+  it('are reported and dropped when they do not belong to this protocol', async () => {
+    await fc.assert(
       fc.property(hostileBytes, fc.nat(130), (bytes, cut) => {
         const heard = new Heard();
         const length = Math.min(bytes.capacity, cut);
@@ -285,8 +285,8 @@ describe('consensus messages', () => {
 });
 
 describe('ingress messages', () => {
-  it('are reported and dropped when no client sends them', () => {
-    fc.assert(
+  it('are reported and dropped when no client sends them', async () => {
+    await fc.assert(
       fc.property(hostileBytes, fc.nat(130), (bytes, cut) => {
         let told = 0;
         const tell = () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AtomicBuffer } from '../../../../src/agrona/mod.ts';
 import {
   PendingServiceMessages,
@@ -107,8 +107,8 @@ const step = fc.oneof(
 );
 
 describe('messages that services send to their own cluster', () => {
-  it('are in the log once and in order, whichever member leads or restarts', () => {
-    fc.assert(
+  it('are in the log once and in order, whichever member leads or restarts', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 150 }), (steps) => {
         const cluster = new Cluster();
         for (const [what, n] of steps) {

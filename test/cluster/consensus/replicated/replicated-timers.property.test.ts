@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogPublisher } from '../../../../src/cluster/consensus/log/log-publisher.ts';
 import type { ClusterClock } from '../../../../src/cluster/consensus/member/cluster-clock.ts';
 import { ReplicatedState } from '../../../../src/cluster/consensus/replicated/replicated-state.ts';
@@ -170,9 +170,9 @@ describe('the pending timers of each member are those that its service waits for
     it(title, () => assertExact(steps));
   }
 
-  it('however far services and consensus modules have read, and whatever the log loses', () => {
+  it('however far services and consensus modules have read, and whatever the log loses', async () => {
     const steps = stepsWith(-4n, 'commit', 'commit', 'serveLeader', 'serveFollower', 'follow', 'depose');
-    fc.assert(fc.property(steps, assertExact), { numRuns: 2000 });
+    await fc.assert(fc.property(steps, assertExact), { numRuns: 2000 });
   });
 });
 
@@ -181,8 +181,8 @@ it("a timer expires once when the leader's service moves it before it has seen t
   assert.equal(log.filter(({ what }) => what === 'expire').length, 1);
 });
 
-it("Java's services, which do not say where in the log they are, lose no timer and keep none that was cancelled", () => {
-  fc.assert(
+it("Java's services, which do not say where in the log they are, lose no timer and keep none that was cancelled", async () => {
+  await fc.assert(
     fc.property(stepsWith(1n, 'commit', 'serveLeader', 'serveFollower', 'follow'), (steps) => {
       const { log, follower } = play(steps, true);
       for (const each of [0n, 1n]) {

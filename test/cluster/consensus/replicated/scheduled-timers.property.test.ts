@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ScheduledTimers } from '../../../../src/cluster/consensus/replicated/scheduled-timers.ts';
 
 type Step =
@@ -17,8 +17,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('timers of services', () => {
-  it('expire once, at their deadlines, unless they were cancelled', () => {
-    fc.assert(
+  it('expire once, at their deadlines, unless they were cancelled', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
         const timers = new ScheduledTimers();
         const model = new Map<bigint, bigint>();
