@@ -40,7 +40,7 @@ const SHOWN = new Map<number | undefined, Content>([
 export function framesOf(buffer: AtomicBuffer, length: number): Frame[] {
   const frames: Frame[] = [];
   const header = new Codecs.MessageHeaderDecoder();
-  for (let offset = 0; offset + HEADER_LENGTH <= length; ) {
+  for (let offset = 0; offset + HEADER_LENGTH <= length;) {
     const frameLength = HeaderFlyweight.frameLength(buffer, offset);
     const type = HeaderFlyweight.headerType(buffer, offset);
     const isData = type === HeaderFlyweight.HDR_TYPE_DATA;

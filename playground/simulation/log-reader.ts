@@ -27,7 +27,7 @@ export class LogReader {
   read(): LogView {
     const commitPosition = this.#member.commitPosition ?? 0;
     let log = this.#committed;
-    for (let position = this.#position; ; ) {
+    for (let position = this.#position; ;) {
       const frames = framesOf(buffer, this.#readAt(position));
       if (frames.length === 0) {
         return log;

@@ -10,7 +10,7 @@ import { members } from './members.js';
 const [owner = 'ada', seconds = '20'] = process.argv.slice(2);
 await using store = await connect<typeof locks>({ members, service: 'locks' });
 
-for (const end = Date.now() + 1000 * Number(seconds); Date.now() < end; ) {
+for (const end = Date.now() + 1000 * Number(seconds); Date.now() < end;) {
   const lease = await acquire('counter');
   const { value } = await store.get('counter');
   await sleep(200);

@@ -51,7 +51,7 @@ export async function runTests(
   };
   const work = async (queue: Group[]) => {
     for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
-      for (let rest = group.names; rest.length > 0; ) {
+      for (let rest = group.names; rest.length > 0;) {
         const names = group.isIsolated ? rest.slice(0, 1) : rest;
         rest = rest.slice(await runProcess({ ...group, names }, hangMs, onFile.bind(undefined, group)));
       }

@@ -39,7 +39,7 @@ export async function parseBundle(code: string, inputs: ReadonlySet<string>): Pr
 export function walk(root: AnyNode, visit: (node: AnyNode, ancestors: readonly AnyNode[]) => unknown): void {
   const ancestors: AnyNode[] = [];
   // Generated code can be nested too deeply for recursion.
-  for (const pending: [AnyNode, number][] = [[root, 0]]; pending.length > 0; ) {
+  for (const pending: [AnyNode, number][] = [[root, 0]]; pending.length > 0;) {
     const [node, depth] = pending.pop()!;
     ancestors.length = depth;
     if (visit(node, ancestors) === false) {

@@ -54,7 +54,7 @@ function* positionBefore(connection: Connection, when: When): Procedure<number> 
     return Math.max(0, when.position - 1);
   }
   using member = yield* MemberArchive.connect(connection, yield* findSource(connection, undefined, 0));
-  for (let later = Infinity; ; ) {
+  for (let later = Infinity; ;) {
     const { snapshots } = member.offer;
     const position = positionOf(snapshots);
     if (position === 0 || position >= later) {

@@ -55,7 +55,7 @@ export async function skipCall({
   const deadlineMs = startMs + timeoutMs;
   let reported = '';
   const repeat = async (kind: SkipMessage['kind'], isDone: (peer: Peer) => boolean, limitMs = Infinity) => {
-    for (const endMs = performance.now() + limitMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + limitMs; performance.now() < endMs;) {
       for (const peer of peers) {
         peer.send({ kind, place: call, memberId: 0, memberCount: force ? 0 : peers.length });
       }

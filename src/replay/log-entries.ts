@@ -134,7 +134,7 @@ export function lastEntry(member: MemberFiles, holds: (moment: Moment) => boolea
     }
   };
   let low = Math.floor(startPosition / termBufferLength);
-  for (let high = Math.ceil(end / termBufferLength); high - low > 1; ) {
+  for (let high = Math.ceil(end / termBufferLength); high - low > 1;) {
     const middle = Math.floor((low + high) / 2);
     [low, high] = holdsAtStart(middle) ? [middle, high] : [low, middle];
   }

@@ -21,7 +21,7 @@ export function versionedComposites(schema: Schema): ReadonlySet<CompositeType> 
     }
   }
   // Repeats until nothing changes, since one pass may find a composite that an earlier one depends on.
-  for (let before = -1; before !== found.size; ) {
+  for (let before = -1; before !== found.size;) {
     before = found.size;
     for (const type of allTypes(schema)) {
       const isVersioned =

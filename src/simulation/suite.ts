@@ -69,7 +69,7 @@ export function newSuite<S>({ draw, describe, newRun, simpler, ...suite }: Suite
     simplify(seed) {
       let scenario = draw(seed);
       let outcome = play(seed, scenario, {});
-      for (let way = 0; outcome.failure !== undefined; ) {
+      for (let way = 0; outcome.failure !== undefined;) {
         const candidate = simpler(scenario)[way];
         if (candidate === undefined) {
           break;

@@ -75,7 +75,7 @@ describe('the pollers of an agent that sends its requests with an ArchiveProxy',
     archive.descriptor(5, 12);
     const { clock } = world.client.platform;
     let failure: unknown;
-    for (const endNs = clock.nanoTime() + 1e9; failure === undefined && clock.nanoTime() < endNs; ) {
+    for (const endNs = clock.nanoTime() + 1e9; failure === undefined && clock.nanoTime() < endNs;) {
       world.client.platform.park(1e6);
       try {
         poller.poll();

@@ -86,7 +86,7 @@ function record(
 }
 
 function publish(publication: ExclusivePublication, count: number): void {
-  for (let sent = 0; sent < count; ) {
+  for (let sent = 0; sent < count;) {
     if (publication.offer(buffer, 0, length) > 0) {
       sent++;
       if ((sent & 0xffff) === 0) {

@@ -35,7 +35,7 @@ try {
   const clients = await Promise.all(Array.from({ length: CLIENTS }, open));
   const endMs = performance.now() + SCAN_MS;
   const scan = async (client: Reports) => {
-    for (; performance.now() < endMs; ) {
+    for (; performance.now() < endMs;) {
       await client.scan();
     }
   };

@@ -44,7 +44,7 @@ async function restart(id: number, version: number, signal: NodeJS.Signals = 'SI
 
 /** Waits until all members have the log, and returns their leader. */
 async function untilWell(logs: ClusterHealth): Promise<number> {
-  for (const deadlineMs = Date.now() + PATIENCE_MS; ; ) {
+  for (const deadlineMs = Date.now() + PATIENCE_MS; ;) {
     const look = await logs.check();
     if (look.problem === undefined) {
       return look.leaderMemberId;
@@ -81,7 +81,7 @@ async function run(): Promise<void> {
   };
   const upgrade = async (version: number) => {
     let leader = await untilWell(logs);
-    for (let left = IDS; left.length > 0; ) {
+    for (let left = IDS; left.length > 0;) {
       const id = left.find((each) => each !== leader) ?? leader;
       left = left.filter((each) => each !== id);
       phase = id === leader ? 'the leader is replaced' : 'a follower is replaced';

@@ -29,7 +29,7 @@ function tryPublish(message: AtomicBuffer, sequence: number): number {
   return position;
 }
 
-for (let sequence = 0; sequence < messages; ) {
+for (let sequence = 0; sequence < messages;) {
   const position = tryPublish(makeMessage(id, sequence), sequence);
   if (position > 0) {
     sequence++;

@@ -59,7 +59,7 @@ describe('Concurrent publications of one stream in several threads', () => {
           },
         );
         // Idle polls count once all is published: before that the publishers may just not have had their turn.
-        for (let idle = 0; idle < 10; ) {
+        for (let idle = 0; idle < 10;) {
           const isLast = isPublished;
           if (image.poll(assembler.onFragment, 100) > 0) {
             idle = 0;

@@ -169,7 +169,7 @@ export class Laboratory {
     const before = pauses().length;
     await happening();
     const end = performance.now();
-    for (const count = pauses().length; pauses().length === count; ) {
+    for (const count = pauses().length; pauses().length === count;) {
       if (/^RANGES/m.test(client.output)) {
         await this.newClient();
         return performance.now() - begin;

@@ -47,7 +47,7 @@ class Tools {
    * prints something else after upstream's than before it, both look again.
    */
   async both(words: readonly string[], properties: Options = {}): Promise<Result> {
-    for (let before = await this.ours(words, properties); ; ) {
+    for (let before = await this.ours(words, properties); ;) {
       const theirs = withoutTimes(await this.theirs(words, properties));
       const after = isDeepStrictEqual(withoutTimes(before), theirs) ? before : await this.ours(words, properties);
       if (isDeepStrictEqual(withoutTimes(before), withoutTimes(after))) {

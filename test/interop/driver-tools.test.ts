@@ -100,7 +100,7 @@ it("segment-inspector prints the same as upstream's", { timeout: LIVE_MS }, asyn
  */
 async function compare({ stage, directory }: Place, tool: Tool, ...words: readonly string[]): Promise<string[]> {
   const ours = () => linesOf(stage.aeron([tool, ...words], { TZ: 'UTC', AERON_DIR: directory }));
-  for (let before = await ours(); ; ) {
+  for (let before = await ours(); ;) {
     const properties = { 'aeron.dir': directory, 'user.timezone': 'UTC' };
     const theirs = await linesOf(stage.java(TOOLS[tool], words, properties));
     const after = isDeepStrictEqual(before, theirs) ? before : await ours();

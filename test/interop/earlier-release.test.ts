@@ -91,7 +91,7 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
           await start(id, dist);
           // The next one ends when this one follows, and the members have compared what they do.
           const deadline = Date.now() + PATIENCE_MS;
-          for (const since = Date.now(); written < before + 500 || Date.now() < since + 5000; ) {
+          for (const since = Date.now(); written < before + 500 || Date.now() < since + 5000;) {
             assert(Date.now() < deadline, `${written - before} calls since member ${id} was replaced`);
             await Promise.race([writers, new Promise((resolve) => setTimeout(resolve, 100))]);
           }

@@ -186,7 +186,7 @@ export class MixedCluster {
   /** Adds the last member or removes it, by the steps that `aeron members` names. In the end, all must have the same sum. */
   async changeByRestarts(from: number, to: number): Promise<void> {
     const lists = { old: this.#listOf(from), new: this.#listOf(to) };
-    for (const deadlineMs = Date.now() + 2 * PATIENCE_MS; ; ) {
+    for (const deadlineMs = Date.now() + 2 * PATIENCE_MS; ;) {
       const check = this.#stage.aeron(['members', lists.old, 'steps', lists.new]);
       const isReady = (await check.exit(PATIENCE_MS)) === 0;
       assert.match(check.output, isReady ? /^(Next|Done): /m : /^Wait: /m);

@@ -42,7 +42,7 @@ export function describeStat(language: Language): void {
  * before it, both look again.
  */
 async function compare(place: Place, words: readonly string[]): Promise<void> {
-  for (let before = withoutValues(await outputOfOurs(place, words)); ; ) {
+  for (let before = withoutValues(await outputOfOurs(place, words)); ;) {
     const theirs = withoutValues(await outputOfTheirs(place, words));
     const after = withoutValues(await outputOfOurs(place, words));
     if (isDeepStrictEqual(before, after)) {

@@ -75,7 +75,7 @@ export class ChangingBank {
 
   /** Lets the leader hand over, and asks again while the successor is still catching up. */
   async transfer(successor: number): Promise<void> {
-    for (const deadlineMs = Date.now() + PATIENCE_MS; ; ) {
+    for (const deadlineMs = Date.now() + PATIENCE_MS; ;) {
       const directory = join(this.directoryOf(await this.leader()), 'cluster');
       const tool = this.#place.node('dist/aeron.js', [
         'cluster-tool',

@@ -117,7 +117,7 @@ async function check(
 ): Promise<{ readonly entries: number }> {
   assert.deepEqual(service.differences, []);
   const entries: string[] = [];
-  for (let isComplete = false; !isComplete; ) {
+  for (let isComplete = false; !isComplete;) {
     const page = await service.settled(client.all(entries.length));
     entries.push(...page);
     isComplete = page.length === 0;

@@ -4,7 +4,7 @@ import { defineService, Rejection } from '../../src/kit/mod.ts';
 /** Allocates 400 MB: too much for the members in tests, while a standby without a heap limit survives and counts it. */
 function exhaustHeap(state: { count: number }): void {
   state.count += 100;
-  for (const rows = []; rows.length < 500; ) {
+  for (const rows = []; rows.length < 500;) {
     rows.push(new Array(100_000).fill(0.5));
   }
 }

@@ -4,7 +4,7 @@ import { unguarded } from '../../src/platform/guard/mod.ts';
 /** Uses the processor for so long. */
 function work(ms: number): void {
   const now = () => unguarded(() => performance.now());
-  for (const endMs = now() + ms; now() < endMs; ) {
+  for (const endMs = now() + ms; now() < endMs;) {
     // Nothing else runs in this thread.
   }
 }
@@ -42,7 +42,7 @@ export const reports = defineService({
       return sum;
     },
     hang(state, count: number) {
-      for (state.count = count; state.count > 0; ) {
+      for (state.count = count; state.count > 0;) {
         // It never ends.
       }
     },

@@ -81,7 +81,7 @@ describe('A launched node', () => {
       await using node = await launchMember({ threads, errorHandler });
       const tool = [join(ROOT, 'build', AERON_MAIN), 'cluster-tool', place.clusterDir, 'shutdown'];
       // It is refused until the member leads.
-      for (let exitCode = 1; exitCode !== 0; ) {
+      for (let exitCode = 1; exitCode !== 0;) {
         exitCode = await new Child('cluster-tool', process.execPath, tool).exit();
       }
       await node.ended;

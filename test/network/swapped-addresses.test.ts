@@ -24,7 +24,7 @@ describe("members that restart with each other's addresses", { skip: Hosts.obsta
         DRIVER_DIR: place.directory(),
       });
     async function lead(id: number) {
-      for (const deadline = Date.now() + PATIENCE_MS; ; ) {
+      for (const deadline = Date.now() + PATIENCE_MS; ;) {
         const tool = machines[0]!.node('dist/aeron.js', ['members', MEMBERS, 'lead', String(id)]);
         if ((await tool.exit(PATIENCE_MS)) === 0) {
           return;

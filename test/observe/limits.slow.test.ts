@@ -45,7 +45,7 @@ async function start(memberCount: number = 3) {
   const expect = async (limit: Limit, count: number = 0, length: number = 8): Promise<string> => {
     const message = AtomicBuffer.allocate(length);
     const expected = limit === 'none' ? '' : limit;
-    for (const endNs = three.world.now + WITHIN_NS; three.world.now < endNs && named(leader).join() !== expected; ) {
+    for (const endNs = three.world.now + WITHIN_NS; three.world.now < endNs && named(leader).join() !== expected;) {
       for (let sent = 0; sent < count && three.client.session.offer(message) > 0; sent++) {}
       await three.settle(STEP_NS);
     }

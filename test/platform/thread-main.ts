@@ -35,7 +35,7 @@ if (isMainThread) {
       [what!]: (...given: unknown[]) => {
         if (given[1] !== 4 && Atomics.load(begun, 0) === 0) {
           begin();
-          for (const endMs = Date.now() + 50; Date.now() < endMs; ) {
+          for (const endMs = Date.now() + 50; Date.now() < endMs;) {
             original(...given);
           }
         }

@@ -10,7 +10,7 @@ function firstMessageOf(serviceModule: string): FromCopy | undefined {
   const copy = new ServiceCopy({ service: { serviceModule }, archiveDir: 'none', clusterDir: 'none' });
   const pause = new Int32Array(new SharedArrayBuffer(4));
   let message: FromCopy | undefined;
-  for (const endMs = performance.now() + PATIENCE_MS; message === undefined && performance.now() < endMs; ) {
+  for (const endMs = performance.now() + PATIENCE_MS; message === undefined && performance.now() < endMs;) {
     Atomics.wait(pause, 0, 0, 1);
     message = copy.take();
   }

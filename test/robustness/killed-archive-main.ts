@@ -60,7 +60,7 @@ const message = AtomicBuffer.allocate(2048);
 const counters = aeron.countersReader;
 let counterId = -1;
 let acknowledged = -1;
-for (let n = 0; ; ) {
+for (let n = 0; ;) {
   const length = 8 + ((n * 37) % 1300);
   message.setMemory(0, length, n % 3 === 0 ? 0 : 1 + (n % 200));
   message.putInt32(0, cycle);

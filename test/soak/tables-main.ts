@@ -124,7 +124,7 @@ async function untilHealthy(): Promise<void> {
 }
 
 async function audit(): Promise<void> {
-  for (let after = await client.audit(null); after !== null; ) {
+  for (let after = await client.audit(null); after !== null;) {
     after = await client.audit(after);
   }
   let auditSum = 0;

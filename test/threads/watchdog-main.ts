@@ -51,7 +51,7 @@ await Promise.all(others);
 if (isMainThread) {
   if (!isFallback) {
     const fill = (): void => {
-      for (const numbers: number[][] = []; ; ) {
+      for (const numbers: number[][] = []; ;) {
         numbers.push(new Array<number>(1000).fill(0));
       }
     };

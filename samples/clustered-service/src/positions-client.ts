@@ -46,7 +46,7 @@ export class PositionsClient {
   }
 
   async #call(request: Uint8Array): Promise<bigint> {
-    for (const end = Date.now() + GIVE_UP_MS; Date.now() < end; ) {
+    for (const end = Date.now() + GIVE_UP_MS; Date.now() < end;) {
       if (this.#session === undefined || this.#session.isClosed) this.#session = await connectCluster(this.#options);
       const reply = await this.#attempt(this.#session, request);
       if (reply === undefined) continue;

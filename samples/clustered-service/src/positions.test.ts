@@ -76,7 +76,7 @@ test('applies each trade once under random faults', async () => {
     async workload(client, draw) {
       const id = draw.between(1, 99_999_999);
       const trade = buy(1n, 10n, BigInt(id), String(id));
-      for (let replies = 0; replies < 2; ) {
+      for (let replies = 0; replies < 2;) {
         try {
           assert.equal(await ask(client, trade), 10n);
           replies++;

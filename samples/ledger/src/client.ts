@@ -11,7 +11,7 @@ bank.on('disconnected', ({ leaderMemberId }) => console.log(`member ${leaderMemb
 const before = await bank.balance('bob');
 let transfers = 0;
 const progress = setInterval(() => console.log(`${transfers} transfers`), 1000);
-for (const end = Date.now() + 1000 * seconds; Date.now() < end; ) {
+for (const end = Date.now() + 1000 * seconds; Date.now() < end;) {
   await bank.deposit({ account: 'ada', amount: 100n });
   await Promise.all(Array.from({ length: 100 }, () => bank.transfer({ from: 'ada', to: 'bob', amount: 1n })));
   transfers += 100;

@@ -82,7 +82,7 @@ function checksumFrames(
   const frame = AtomicBuffer.allocate(MAX_FRAME_LENGTH);
   const value = AtomicBuffer.allocate(8);
   const size = file.length();
-  for (let offset = from; offset < size; ) {
+  for (let offset = from; offset < size;) {
     if (file.read(frame.u8, 0, HEADER_LENGTH, offset) !== HEADER_LENGTH) {
       return 'failed to read fragment header';
     }

@@ -45,7 +45,7 @@ function propertiesOf(text: string, objectStart: number): Property[] {
   const properties: Property[] = [];
   for (let key = next(); key[0] !== '}'; key = next()) {
     const first = next();
-    for (let depth = nesting(first); depth > 0; ) {
+    for (let depth = nesting(first); depth > 0;) {
       depth += nesting(next());
     }
     properties.push({ key: JSON.parse(key[0]), keyStart: key.index, start: first.index, end: tokens.lastIndex });

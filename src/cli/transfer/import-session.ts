@@ -156,7 +156,7 @@ export class ImportSession {
 
   async #sendLong<T extends FileRow>(row: T, handler: BatchHandler<T>): Promise<void> {
     const problems: Problem[] = [];
-    for (let long = new LongRow(); ; ) {
+    for (let long = new LongRow(); ;) {
       const open = this.conversion.rowOf(row.cells);
       const error = typeof open === 'string' ? open : await this.#attempt([row], [long.narrowed(open)], handler);
       if (error === undefined) {

@@ -58,7 +58,7 @@ export async function importTable(line: Line): Promise<number> {
       note(sentence);
     },
     async *read(activity) {
-      for (let done = 0; ; ) {
+      for (let done = 0; ;) {
         signal.throwIfAborted();
         const { buffer, bytesRead } = await file.read(new Uint8Array(CHUNK_LENGTH), 0, CHUNK_LENGTH, done);
         if (bytesRead === 0) {

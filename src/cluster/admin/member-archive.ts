@@ -105,7 +105,7 @@ export class MemberArchive {
    */
   *read(image: Image, to: number, poll: () => number): Procedure {
     const { clusterBackupProgressTimeoutNs: timeoutNs, platform } = this.#asking.context;
-    for (let progressNs = platform.clock.nanoTime(); image.position < to; ) {
+    for (let progressNs = platform.clock.nanoTime(); image.position < to;) {
       const workCount = poll();
       if (workCount > 0) {
         progressNs = platform.clock.nanoTime();
@@ -128,7 +128,7 @@ export class MemberArchive {
    * @throws the error of the replay, if the member is gone or has other data now, or the attempts make no progress
    */
   *resuming<T>(attempt: () => Procedure<T>, progress: () => number = () => 0): Procedure<T> {
-    for (let futileCount = 0; ; ) {
+    for (let futileCount = 0; ;) {
       const before = progress();
       try {
         return yield* attempt();

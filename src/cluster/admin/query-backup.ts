@@ -116,7 +116,7 @@ function readOffer(message: SbeBuffer, correlationId: bigint): BackupOffer | und
     return undefined;
   }
   const snapshots: Snapshot[] = [];
-  for (const group = response.snapshots(); group.hasNext(); ) {
+  for (const group = response.snapshots(); group.hasNext();) {
     group.next();
     snapshots.push({
       recordingId: group.recordingId(),

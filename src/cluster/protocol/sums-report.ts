@@ -66,7 +66,7 @@ export function encodeSumsReport(report: SumsReport): AtomicBuffer {
 
 export function decodeSumsReport(message: MemberSumsDecoder): SumsReport {
   const sums: Sums[] = [];
-  for (const group = message.sums(); group.hasNext() && sums.length < MAX_REPORTED_SUMS; ) {
+  for (const group = message.sums(); group.hasNext() && sums.length < MAX_REPORTED_SUMS;) {
     const each = group.next();
     const [position, log, results] = [each.logPosition(), each.log(), each.results()];
     // Without them, each range has a gap.

@@ -26,7 +26,7 @@ export interface Purged {
 /** Lists all recordings of an archive. @throws ArchiveError */
 export function* listRecordings(archive: AeronArchive): Procedure<RecordingDescriptor[]> {
   const recordings: RecordingDescriptor[] = [];
-  for (let count = PAGE_LENGTH; count === PAGE_LENGTH; ) {
+  for (let count = PAGE_LENGTH; count === PAGE_LENGTH;) {
     const next = (recordings.at(-1)?.recordingId ?? NULL_VALUE) + 1;
     count = yield* archive.listRecordings(next, PAGE_LENGTH, (descriptor) => recordings.push({ ...descriptor }));
   }

@@ -421,7 +421,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     const { logFragmentLimit } = this.resources.options;
     const maxCount = POLLS_WHEN_BEHIND * logFragmentLimit;
     let count = 0;
-    for (let hasTime = true; hasTime && count < maxCount; ) {
+    for (let hasTime = true; hasTime && count < maxCount;) {
       const stepLimit = Math.min(turns.stepLimit, logFragmentLimit, maxCount - count);
       const polled = logAdapter.poll(limit, stepLimit);
       const handled = polled + reads.runConfirmed(image.position, stepLimit - polled);

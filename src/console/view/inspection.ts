@@ -121,6 +121,4 @@ export interface Progress {
 
 /** A line of the response to a question: any number with progress, then one with the answer or a failure. */
 export type Reply<Answer = unknown> =
-  | { readonly progress: Progress }
-  | { readonly answer: Answer }
-  | { readonly failure: string };
+  { readonly progress: Progress } | { readonly answer: Answer } | { readonly failure: string };

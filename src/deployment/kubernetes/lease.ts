@@ -78,7 +78,7 @@ export class Lease {
     }
     const { holderIdentity, leaseDurationSeconds = 0 } = first.spec;
     report(`Waiting up to ${leaseDurationSeconds} s for the lock of ${holderIdentity} to expire`);
-    for (const expiryMs = performance.now() + leaseDurationSeconds * 1000; performance.now() < expiryMs; ) {
+    for (const expiryMs = performance.now() + leaseDurationSeconds * 1000; performance.now() < expiryMs;) {
       await setTimeout(1000);
       const lease = await this.#read();
       if (!lease?.spec.holderIdentity) {

@@ -170,8 +170,7 @@ export interface Validator<Output = unknown, Input = unknown> {
 }
 
 type ValidationResult<Output> =
-  | { readonly value: Output; readonly issues?: undefined }
-  | { readonly issues: readonly ValidationIssue[] };
+  { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly ValidationIssue[] };
 
 export interface ValidationIssue {
   readonly message: string;

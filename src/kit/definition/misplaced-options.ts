@@ -31,8 +31,7 @@ export type Method<Input, Options, Result> = unknown extends Input
 
 /** Accepts every value. The mapped type infers `Given` as the fields of the argument, even if its type is generic. */
 type AnyInput<Given, Input> =
-  | { readonly [Name in keyof Given]: Given[Name] }
-  | (unknown extends Given ? Input : NonNullable<unknown> | null);
+  { readonly [Name in keyof Given]: Given[Name] } | (unknown extends Given ? Input : NonNullable<unknown> | null);
 
 /** The compiler's error names the missing parameter. */
 type OptionsAfter<Given, Options> = [keyof Given] extends [never]

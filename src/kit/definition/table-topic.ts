@@ -22,8 +22,7 @@ export interface RowsQuestion {
 
 /** The changes that bring a copy to its next place. Null if the topic no longer has those since its cursor. */
 export type RowsAnswer<Row> =
-  | (RowsQuestion & { readonly changes: readonly RowChange<Row>[]; readonly isComplete: boolean })
-  | null;
+  (RowsQuestion & { readonly changes: readonly RowChange<Row>[]; readonly isComplete: boolean }) | null;
 
 /**
  * Declares a topic that publishes every write to the table of the same name, for `project` and `follow`.

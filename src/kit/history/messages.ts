@@ -41,7 +41,7 @@ export function* messagesOf(source: Source, options: MessageOptions = {}): Gener
   const { termBufferLength } = log.files.catalog.recordingSummary(log.files.logRecordingId);
   // Entries can be read only forwards, but each term buffer begins with one.
   const stepLength = Math.max(termBufferLength, MIB);
-  for (let end = to.position; end > from.position; ) {
+  for (let end = to.position; end > from.position;) {
     const start = Math.max(from.position, Math.floor((end - 1) / stepLength) * stepLength);
     for (const [moment, bytes] of entriesBetween(log, start, end).reverse()) {
       const entry = decodeEntry(bytes);

@@ -164,7 +164,7 @@ function snapshotWithReleases(member: MemberFiles, recordingId: number): StoredS
   const stream = new RecordedStream(member, recordingId, NULL_POSITION, rethrowingErrorHandler);
   try {
     while (hasReleases !== false && !isAtPages && stream.feed(FRAGMENTS) > 0) {
-      for (let position = -1; position !== stream.image.position; ) {
+      for (let position = -1; position !== stream.image.position;) {
         position = stream.image.position;
         stream.image.poll(onFragment, FRAGMENTS);
       }

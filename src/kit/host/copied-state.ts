@@ -26,12 +26,7 @@ interface RowsQuestion {
 }
 
 export type CopyRequest =
-  | typeof PROOF
-  | typeof WHOLE_STATE
-  | TrialQuestion
-  | RowsQuestion
-  | CopyQuestion
-  | PageQuestion;
+  typeof PROOF | typeof WHOLE_STATE | TrialQuestion | RowsQuestion | CopyQuestion | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
   ? EncodedState
   : Asked extends typeof PROOF

@@ -65,8 +65,7 @@ export interface PagesState<Row> extends QueryState<Row[]> {
 }
 
 export type CommandOutcome<Data> =
-  | { readonly data: Data; readonly error?: undefined }
-  | { readonly data?: undefined; readonly error: Error };
+  { readonly data: Data; readonly error?: undefined } | { readonly data?: undefined; readonly error: Error };
 
 export interface CommandState<Given extends unknown[], Data> {
   /**

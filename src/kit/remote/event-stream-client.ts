@@ -216,7 +216,7 @@ async function* eventsOf(
   const cancel = () => reader?.cancel().catch(() => {});
   watch.signal.aborted ? void cancel() : watch.signal.addEventListener('abort', cancel);
   let rest = '';
-  for (let chunk: string | undefined; (chunk = (await reader?.read().catch(() => undefined))?.value); ) {
+  for (let chunk: string | undefined; (chunk = (await reader?.read().catch(() => undefined))?.value);) {
     watch.reset();
     const blocks = (rest + chunk).split('\n\n');
     rest = blocks.pop()!;

@@ -54,16 +54,7 @@ export const READING: ReadonlyMap<string | symbol, Method> = new Map<string | sy
 ]);
 
 type WithCallback =
-  | 'every'
-  | 'some'
-  | 'forEach'
-  | 'map'
-  | 'flatMap'
-  | 'find'
-  | 'findIndex'
-  | 'findLast'
-  | 'findLastIndex'
-  | 'filter';
+  'every' | 'some' | 'forEach' | 'map' | 'flatMap' | 'find' | 'findIndex' | 'findLast' | 'findLastIndex' | 'filter';
 
 function perform(array: ArraySource, name: WithCallback, callback: Callback, self: unknown): unknown {
   const { source, view } = array;

@@ -44,7 +44,7 @@ export class Guide {
       head = head * 256 + (i < length ? codes[i]! : 0);
     }
     let low = 0;
-    for (let high = heads.length; high - low > 1; ) {
+    for (let high = heads.length; high - low > 1;) {
       const middle = (low + high) >> 1;
       if (head === heads[middle] ? key < bounds[middle]! : head < heads[middle]!) {
         high = middle;

@@ -101,7 +101,7 @@ export class Page {
     let sharedBelow = 0;
     let sharedAbove = 0;
     let step = guess < 0 ? FAR : 1;
-    for (let middle = guess < 0 ? high >> 1 : Math.min(guess, high - 1); low < high; ) {
+    for (let middle = guess < 0 ? high >> 1 : Math.min(guess, high - 1); low < high;) {
       const offset = uint16At(bytes, HEADER + SLOT * middle);
       const start = contentOf(bytes, offset);
       const ownLength = after(bytes, offset) - start;

@@ -59,7 +59,7 @@ export class Tree {
   static load(pages: Iterator<Page, undefined>, size: number): Tree {
     const tree = new Tree();
     const groups: Group[] = [];
-    for (let last = ''; tree.size < size; ) {
+    for (let last = ''; tree.size < size;) {
       const page = pages.next().value;
       const first = page?.keyAt(0) ?? '';
       if (page === undefined || first <= last || tree.size + page.count > size) {

@@ -71,8 +71,7 @@ type MockCall<Call> = Call extends (...parameters: infer Parameters) => Promise<
 
 /** The options of a real call, and the caller's credential, such as 'client:billing'. A number is ignored, so `inputs.map(mock.add)` works. */
 type MockCallOptions<Options = CallOptions> =
-  | (Omit<NonNullable<Options>, 'signal'> & { readonly credential?: string })
-  | number;
+  (Omit<NonNullable<Options>, 'signal'> & { readonly credential?: string }) | number;
 
 /** Members of a mock cluster, besides the methods of its service. */
 export interface MockMembers<State> {

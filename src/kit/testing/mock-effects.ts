@@ -55,7 +55,7 @@ export async function runFakes(
 ): Promise<void> {
   checkFakes(fakes, [service]);
   const names = effectNames(fakes);
-  for (let runs = 0; runs < MAX_RUNS; ) {
+  for (let runs = 0; runs < MAX_RUNS;) {
     const { claimed, waitMs } = call((clientId) => ({
       action: 'claim',
       names,

@@ -57,7 +57,7 @@ export function endedBySignals(
   };
   const closed = (async () => {
     try {
-      for (let node: MemberNode | undefined = first; node !== undefined; ) {
+      for (let node: MemberNode | undefined = first; node !== undefined;) {
         node = await run(node);
       }
     } finally {

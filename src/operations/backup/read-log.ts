@@ -102,7 +102,7 @@ export function readRecording(
   const { image } = stream;
   try {
     while (!isEnough(image) && stream.feed(FRAGMENT_LIMIT) > 0) {
-      for (let position = -1; position !== image.position; ) {
+      for (let position = -1; position !== image.position;) {
         position = image.position;
         poll(image);
       }

@@ -175,7 +175,7 @@ async function* readAhead(
   store: BackupStore<RestoreKey>,
   chunks: readonly StoredRange[],
 ): AsyncGenerator<readonly [StoredRange, PromiseSettledResult<Uint8Array>]> {
-  for (let index = 0; index < chunks.length; ) {
+  for (let index = 0; index < chunks.length;) {
     const limit = chunks[index]!.to + PARALLEL_LENGTH;
     const batch = chunks.slice(index, index + PARALLEL_CHUNKS).filter(({ to }) => to < limit);
     const results = await Promise.allSettled(batch.map(({ name }) => readWhole(store, name)));

@@ -21,7 +21,7 @@ export function forEachFrame(
   length: number,
   onFrame: (frameOffset: number, frameLength: number) => void,
 ): void {
-  for (let at = offset; at < offset + length && !FrameDescriptor.isPaddingFrame(buffer, at); ) {
+  for (let at = offset; at < offset + length && !FrameDescriptor.isPaddingFrame(buffer, at);) {
     const frameLength = FrameDescriptor.frameLength(buffer, at);
     onFrame(at, frameLength);
     at += FrameDescriptor.alignFrameLength(frameLength);

@@ -43,7 +43,7 @@ export class LogUploader {
     const { end } = session.writer;
     const buffer = new LogBuffer(end);
     const position = Math.min(limit, await cluster.run(leader.recordedPosition()));
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       try {
         isDone = await cluster.run(leader.read(buffer, position));
       } catch (error) {

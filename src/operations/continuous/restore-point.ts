@@ -142,7 +142,7 @@ async function chooseTimeline(store: BackupStore, timelines: readonly Timeline[]
     throw await refusal(store, timelines, 'there are backups of several clusters');
   }
   const lastMs = await Promise.all(timelines.slice(0, -1).map(async (each) => (await store.end(each))?.timeMs ?? 0));
-  for (let index = timelines.length - 1; ; ) {
+  for (let index = timelines.length - 1; ;) {
     const timeline = timelines[index]!;
     const { identity, takenMs, beganMs } = await store
       .manifest<TimelineManifest>(timeline.manifestName!)

@@ -47,7 +47,7 @@ export class SnapshotSpool implements Disposable {
 
   *read(signal: AbortSignal): Generator<Uint8Array> {
     const total = this.parts.reduce((sum, { length }) => sum + length, 0);
-    for (let done = 0; done < total; ) {
+    for (let done = 0; done < total;) {
       signal.throwIfAborted();
       const bytes = Buffer.allocUnsafe(MIB / 4);
       const length = readSync(this.#file, bytes, 0, bytes.length, done);

@@ -289,7 +289,7 @@ class S3Store implements ObjectStore {
     element: string,
     { key, query }: Pick<S3Request, 'key' | 'query'>,
   ): AsyncGenerator<string> {
-    for (let markers: Record<string, string> = {}; ; ) {
+    for (let markers: Record<string, string> = {}; ;) {
       const request: S3Request = { method: 'GET', key, query: { ...query, ...markers }, result };
       const { xml } = await this.#client.call(request);
       yield* elementsOf(xml, element);
@@ -334,7 +334,7 @@ async function* partsOf(content: Content, partLength: number): AsyncGenerator<Pa
   const buffer = Buffer.allocUnsafe(content instanceof Uint8Array ? Math.min(content.length, partLength) : partLength);
   let length = 0;
   for await (const chunk of chunksOf(content)) {
-    for (let offset = 0; offset < chunk.length; ) {
+    for (let offset = 0; offset < chunk.length;) {
       if (length === partLength) {
         yield { body: buffer, isLast: false };
         length = 0;

@@ -97,7 +97,7 @@ export class AddressRequest implements LookUpAttempt {
 
 function takeAddresses(first: number): SocketAddress[] {
   const addresses = new Map<string, SocketAddress>();
-  for (let at = first; at !== 0; ) {
+  for (let at = first; at !== 0;) {
     const info = copyFrom(at, ADDRINFO_LENGTH);
     const bytes = copyFrom(pointerAt(info, ADDRESS_OFFSET), info.getUint32(ADDRESS_LENGTH_OFFSET, true));
     const address = decodeAddress(new Uint8Array(bytes.buffer), 0);

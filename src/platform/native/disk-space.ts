@@ -112,7 +112,7 @@ function extend(fd: number, path: string, end: number): void {
   }
   const zeros = new Uint8Array(ZEROS_LENGTH);
   try {
-    for (let position = size; position < end; ) {
+    for (let position = size; position < end;) {
       position += writeSync(fd, zeros, 0, Math.min(ZEROS_LENGTH, end - position), position);
     }
   } catch (error) {

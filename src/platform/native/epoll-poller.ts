@@ -139,7 +139,7 @@ export class EpollPoller implements SocketPoller {
 
   #sleep(timeoutNs: number): number {
     // An earlier wait may have taken the signal of a sync, which is why its end is checked first.
-    for (let leftNs = timeoutNs; !hasSyncEnded(); ) {
+    for (let leftNs = timeoutNs; !hasSyncEnded();) {
       const sleepNs = this.#hearsSyncs() ? leftNs : Math.min(leftNs, longestSleepNs());
       const count =
         sleepNs < NS_PER_MS ? this.#nap(sleepNs) : this.#collect(Math.min(Math.ceil(sleepNs / NS_PER_MS), LONGEST_MS));

@@ -45,7 +45,7 @@ export class NativePlatform implements Platform {
   park(durationNs: number): void {
     if (durationNs > 0) {
       this.parkTime ??= new Timespec();
-      for (let leftNs = durationNs; leftNs > 0 && !hasSyncEnded(); ) {
+      for (let leftNs = durationNs; leftNs > 0 && !hasSyncEnded();) {
         const sleepNs = Math.min(leftNs, longestSleepNs());
         this.parkTime.set(sleepNs);
         libc().nanosleep(this.parkTime.address, 0);

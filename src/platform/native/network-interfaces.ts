@@ -36,7 +36,7 @@ export function listInterfaces(): NetworkInterface[] {
 
 function readInterfaces(first: number): NetworkInterface[] {
   const interfaces: NetworkInterface[] = [];
-  for (let at = first; at !== 0; ) {
+  for (let at = first; at !== 0;) {
     const entry = copyFrom(at, IFADDRS_LENGTH);
     at = pointerAt(entry, 0);
     const found = readInterface(entry);

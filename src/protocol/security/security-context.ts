@@ -4,14 +4,7 @@ import type { PacketCipher } from './packets.ts';
 
 /** Why a packet was dropped. The last two are verdicts of a member on this side's credential. */
 export type Refusal =
-  | 'damaged'
-  | 'plaintext'
-  | 'unknownKey'
-  | 'overload'
-  | 'revoked'
-  | 'forbidden'
-  | 'ownRevoked'
-  | 'ownForbidden';
+  'damaged' | 'plaintext' | 'unknownKey' | 'overload' | 'revoked' | 'forbidden' | 'ownRevoked' | 'ownForbidden';
 
 export const REFUSAL_MESSAGES: Readonly<Record<Refusal, (source: SocketAddress, peer: string | undefined) => string>> =
   {

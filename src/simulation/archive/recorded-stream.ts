@@ -96,7 +96,7 @@ export class RecordedStream {
   #send(count: number, nextLength: () => number): void {
     const { draw, publication, round, site, truth } = this.#parts;
     const deadlineNs = site.world.now + RECOVERY_NS;
-    for (let sent = 0; sent < count && site.told === undefined; ) {
+    for (let sent = 0; sent < count && site.told === undefined;) {
       if (site.world.now > deadlineNs) {
         throw new InvariantError('sending everything takes too long');
       }

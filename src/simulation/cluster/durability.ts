@@ -59,7 +59,7 @@ function entriesOf(bytes: Uint8Array): Entry[] {
   const buffer = AtomicBuffer.allocate(bytes.length);
   buffer.u8.set(bytes);
   const entries: Entry[] = [];
-  for (let position = 0; position < bytes.length; ) {
+  for (let position = 0; position < bytes.length;) {
     const decoded = decodeEntry(buffer, position, entries.length);
     if (decoded.kind === 'torn') {
       break;

@@ -154,7 +154,7 @@ export class CheckedCluster<Service extends ClusteredService = ClusteredService>
   /** Moves the cluster clock from one timer to the next. Heartbeats and timeouts use other clocks, so a day costs nothing. */
   async advanceTo(end: bigint): Promise<void> {
     const { timers } = this.log;
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const { nextDeadline = end } = this.log;
       const next = nextDeadline < end ? nextDeadline : end;
       this.#skippedMs += next > this.time ? next - this.time : 0n;

@@ -71,13 +71,13 @@ async function measure([name, kind, rate, length]: (typeof BOTTLENECKS)[number],
 if (role === 'receiver') {
   await receive();
 } else if (role === 'tcp') {
-  for (const socket = connect(9000, RECEIVER); ; ) {
+  for (const socket = connect(9000, RECEIVER); ;) {
     if (!socket.write(BLOCK)) {
       await once(socket, 'drain');
     }
   }
 } else if (role === 'aeron') {
-  for (const publication = await (await connectAeron()).addPublication(CHANNEL, 1); ; ) {
+  for (const publication = await (await connectAeron()).addPublication(CHANNEL, 1); ;) {
     await send(publication, BLOCK);
   }
 } else {

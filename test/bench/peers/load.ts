@@ -35,7 +35,7 @@ async function repeat(operation: () => Promise<unknown>, window: number, seconds
   const timesMs: number[] = [];
   const endMs = performance.now() + seconds * 1000;
   const lane = async () => {
-    for (let fromMs = performance.now(); fromMs < endMs; ) {
+    for (let fromMs = performance.now(); fromMs < endMs;) {
       await operation();
       const nowMs = performance.now();
       timesMs.push(nowMs - fromMs);

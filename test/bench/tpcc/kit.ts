@@ -14,7 +14,7 @@ export function kitDatabase(call: (name: string, input: unknown) => Promise<unkn
       }),
     async read<Name extends TableName>(name: Name): Promise<Row<Name>[]> {
       const all: Row<Name>[] = [];
-      for (let after: string | null | undefined; after !== null; ) {
+      for (let after: string | null | undefined; after !== null;) {
         const { rows, next } = (await call('page', { name, after })) as { rows: Row<Name>[]; next: string | null };
         all.push(...rows);
         after = next;

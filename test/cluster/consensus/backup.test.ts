@@ -113,7 +113,7 @@ function describeAnswer(buffer: AtomicBuffer, offset: number): string {
   if (response.wrapAndApplyHeader(buffer, offset, header)) {
     const snapshots: string[] = [];
     const log = `log ${response.logRecordingId()} of term ${response.lastLeadershipTermId()}`;
-    for (const group = response.snapshots(); group.hasNext(); ) {
+    for (const group = response.snapshots(); group.hasNext();) {
       const snapshot = group.next();
       snapshots.push(`${snapshot.serviceId()}:${snapshot.recordingId()}`);
     }

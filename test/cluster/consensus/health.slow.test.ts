@@ -38,7 +38,7 @@ async function start(consensusModule = {}) {
   const [first, second] = three.cluster.members.filter((member) => member !== leader);
   const dispute = ({ id }: SimulatedMember, reason?: string) => reportUnhealthy(services[id]!, 'disputed', reason);
   const addFor = async (seconds: number) => {
-    for (const endNs = three.world.now + seconds * SECOND_NS; three.world.now < endNs; ) {
+    for (const endNs = three.world.now + seconds * SECOND_NS; three.world.now < endNs;) {
       three.send('add 1');
       await three.settle(SECOND_NS / 3);
     }

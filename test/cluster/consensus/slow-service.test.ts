@@ -35,7 +35,7 @@ class TalkativeService extends TextService {
 
   override onNewLeadershipTermEvent(): void {
     const message = AtomicBuffer.ofString('x'.repeat(1000));
-    for (let sent = 0; sent < TalkativeService.#MESSAGES; ) {
+    for (let sent = 0; sent < TalkativeService.#MESSAGES;) {
       sent += this.#cluster.offer(message) > 0 ? 1 : 0;
       this.#cluster.idleStrategy.idle(0);
     }

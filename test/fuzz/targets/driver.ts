@@ -37,7 +37,7 @@ function joined(messages: readonly Uint8Array[]): Uint8Array {
 }
 
 function* partsOf(input: Uint8Array): Generator<Uint8Array> {
-  for (let offset = 0; offset + 2 <= input.length; ) {
+  for (let offset = 0; offset + 2 <= input.length;) {
     const begin = offset + 2;
     offset = begin + (input[offset]! | (input[offset + 1]! << 8));
     yield input.subarray(begin, offset);

@@ -6,7 +6,7 @@ export const club = {
   commands: {
     ...first.commands,
     give() {
-      for (const taken: number[][] = []; ; ) {
+      for (const taken: number[][] = []; ;) {
         taken.push(new Array(10_000).fill(0));
       }
     },

@@ -43,7 +43,7 @@ export class ScriptedService {
   /** Lets cluster time pass, and timers expire as the cluster would let them. */
   advance(ms: number): void {
     const endMs = this.nowMs + ms;
-    for (let next = this.core.timers.nextDeadlineMs; next !== undefined && next <= endMs; ) {
+    for (let next = this.core.timers.nextDeadlineMs; next !== undefined && next <= endMs;) {
       this.nowMs = Math.max(this.nowMs, next);
       this.core.expireTimers(this.#entry());
       next = this.core.timers.nextDeadlineMs;

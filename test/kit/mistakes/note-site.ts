@@ -77,7 +77,7 @@ export class NoteSite {
   /** Lets time pass until a condition holds, and starts members that have exited. Returns whether it does. */
   async pass(ms: number, isDone = () => false): Promise<boolean> {
     const { supervisor, world } = this;
-    for (const endNs = world.now + ms * MILLISECOND_NS; world.now < endNs; ) {
+    for (const endNs = world.now + ms * MILLISECOND_NS; world.now < endNs;) {
       if (await world.settleUntil(isDone, Math.min(SECOND_NS, endNs - world.now))) {
         return true;
       }

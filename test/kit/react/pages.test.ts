@@ -49,7 +49,7 @@ class Scene {
     const deliver = (): void => wake();
     this.watches.add(deliver);
     signal!.addEventListener('abort', () => this.watches.delete(deliver));
-    for (let last: unknown; ; ) {
+    for (let last: unknown; ;) {
       await new Promise<void>((resolve) => {
         wake = resolve;
       });

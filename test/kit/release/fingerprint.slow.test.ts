@@ -188,7 +188,7 @@ describe('The fingerprint of a program', { skip }, () => {
     const fingerprints = originals.map(fingerprintOf);
     const draw = Draw.seeded(SEED, 'edits');
     const files = Object.keys(FILES).filter((file) => !file.endsWith('package.json'));
-    for (let count = 0; count < EDIT_COUNT; ) {
+    for (let count = 0; count < EDIT_COUNT;) {
       const file = draw.pick([...files, 'shop.js', 'shop.js', 'items.js']);
       const text = edited(FILES[file]!, draw);
       project.write(file, text);

@@ -57,7 +57,7 @@ it('A service that cd6ada45 has stored takes its first deploy without a restart'
 
   // The members have no module, so only the log after the snapshot that follows the switch can be replayed.
   const directory = join(dir, `data/book-${(await admin.status()).leaderMemberId}`);
-  for (let calls: readonly unknown[] = []; !JSON.stringify(calls).includes('sold out'); ) {
+  for (let calls: readonly unknown[] = []; !JSON.stringify(calls).includes('sold out');) {
     assert.equal(await client.take(), 'sold out');
     ({ calls } = await historyOf({ directory }).catch((error) =>
       error.code === 'OTHER_VERSION' ? { calls } : Promise.reject(error),

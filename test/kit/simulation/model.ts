@@ -34,8 +34,7 @@ interface Data {
 }
 
 export type Outcome =
-  | { readonly result: ReturnType<typeof work> }
-  | { readonly code: string; readonly details?: unknown };
+  { readonly result: ReturnType<typeof work> } | { readonly code: string; readonly details?: unknown };
 
 /** A run of a handler on a member. */
 export interface Run {

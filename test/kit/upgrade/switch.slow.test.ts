@@ -109,7 +109,7 @@ describe('A service whose members are replaced one by one', () => {
     await cluster.replace(second, [last!]);
     let longestNs = 0;
     let count = 3;
-    for (let answered = 1; answered === 1; ) {
+    for (let answered = 1; answered === 1;) {
       const startNs = cluster.simulated.world.now;
       const answer = await add(cluster, client);
       longestNs = Math.max(longestNs, cluster.simulated.world.now - startNs);

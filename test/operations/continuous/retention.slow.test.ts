@@ -23,7 +23,7 @@ it('Retention in SeaweedFS deletes more than a page of objects, and keeps more t
   }
   await using s3 = await startSeaweed();
   const store = new BackupStore(openStore(`${s3.url}/shop`, { env: s3.env }), made.store.key);
-  for (const left = [...made.memory.objects]; left.length > 0; ) {
+  for (const left = [...made.memory.objects]; left.length > 0;) {
     await Promise.all(left.splice(0, 16).map(([name, bytes]) => store.objects.put(name, bytes)));
   }
 

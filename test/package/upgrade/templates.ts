@@ -77,7 +77,7 @@ export const TEMPLATES = {
           const allOrders = Reflect.get(reader, 'orderPage');
           const pageOf = allOrders ?? ((input = {}) => gateway.myOrders(input, { user }));
           // The input was a number before the orders were in a table.
-          for (let input: unknown; ; ) {
+          for (let input: unknown; ;) {
             const page: { rows: Order[]; next?: number | string } = await pageOf(input);
             rows.push(...page.rows);
             if (!page.next) {

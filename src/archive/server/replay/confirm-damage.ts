@@ -36,7 +36,7 @@ export function confirmDamage(
       reader.close();
     }
   };
-  for (let before = compare(); before !== undefined; ) {
+  for (let before = compare(); before !== undefined;) {
     const current = currentRecording(platform, archiveDir, recording.recordingId, position);
     if (current === undefined || !reaches(platform, archiveDir, current, base + before.to)) {
       return undefined;

@@ -29,7 +29,7 @@ export function fillErased(recording: RecordingSummary, buffer: AtomicBuffer, po
   const bits = LogBufferDescriptor.positionBitsToShift(termBufferLength);
   const stride = Math.min(termBufferLength, MAX_PADDING_LENGTH);
   buffer.u8.fill(0xff, 0, length);
-  for (let at = storedStartPosition; at < position + length; ) {
+  for (let at = storedStartPosition; at < position + length;) {
     const termOffset = at % termBufferLength;
     const end = Math.min(startPosition, at - (at % stride) + stride);
     if (at >= position) {

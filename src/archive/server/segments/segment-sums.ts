@@ -153,7 +153,7 @@ export class SegmentSumsWriter {
   }
 
   private addBytes(source: AtomicBuffer, offset: number, length: number): void {
-    for (let added = 0; added < length; ) {
+    for (let added = 0; added < length;) {
       const part = Math.min(length - added, PART_LENGTH - (this.end % PART_LENGTH));
       this.hash.add(source, offset + added, part);
       added += part;

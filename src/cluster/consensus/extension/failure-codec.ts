@@ -18,7 +18,7 @@ export function encodeFailureReport(buffer: AtomicBuffer, report: FailureReport)
 
 export function decodeFailureReport(message: ExtensionFailuresDecoder): FailureReport {
   const failures: number[] = [];
-  for (const group = message.failures(); group.hasNext(); ) {
+  for (const group = message.failures(); group.hasNext();) {
     failures.push(group.next().logPosition());
   }
   return {

@@ -96,7 +96,7 @@ export class RecordingCopier {
   ): Procedure<number> {
     const { archive, background, events, signalListeners, view } = this.#p;
     let dstRecordingId: number | undefined;
-    for (let copied = NULL_VALUE, futileCount = 0; ; ) {
+    for (let copied = NULL_VALUE, futileCount = 0; ;) {
       const replication = this.#newReplication(endpoint, srcRecordingId, {
         ...(stopPosition === undefined ? {} : { stopPosition }),
         ...(dstRecordingId === undefined ? {} : { dstRecordingId }),

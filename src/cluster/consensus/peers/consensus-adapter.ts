@@ -397,7 +397,7 @@ export class ConsensusAdapter {
         const notification = new StandbySnapshotDecoder().wrap(buffer, offset, blockLength, version);
         const protocolVersion = notification.version();
         const snapshots: StandbySnapshot[] = [];
-        for (const group = notification.snapshots(); group.hasNext(); ) {
+        for (const group = notification.snapshots(); group.hasNext();) {
           const entry = group.next();
           snapshots.push({ ...readSnapshot(entry), archiveEndpoint: entry.archiveEndpoint() });
         }

@@ -143,7 +143,7 @@ export class SnapshotRecording {
 
 function* write(publication: ExclusivePublication, { buffer, ends }: EncodedMessages): Procedure<void> {
   let begin = 0;
-  for (let i = 0; i < ends.length; ) {
+  for (let i = 0; i < ends.length;) {
     const position = publication.offer(buffer, begin, ends[i]! - begin);
     if (position > 0) {
       begin = ends[i]!;

@@ -126,7 +126,7 @@ export class Egress implements Answers<ClientSession> {
       return;
     }
     const outcomes = stored.withRemarks();
-    for (let start = 0; start < outcomes.length; ) {
+    for (let start = 0; start < outcomes.length;) {
       let end = start + 1;
       while (end < outcomes.length && outcomes.lengthOf(start, end + 1) <= MAX_BATCH_LENGTH) {
         end++;

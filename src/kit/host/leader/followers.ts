@@ -64,7 +64,7 @@ export class Followers {
       }
       const guarded = this.#guarded?.countOf(topic) ? this.#guarded : undefined;
       if (followers !== undefined || guarded !== undefined) {
-        for (let last = number, newest = Infinity; last < newest; ) {
+        for (let last = number, newest = Infinity; last < newest;) {
           const page = topics.page(topic, last, MAX_BATCH_LENGTH);
           this.#egress.sendTopicMessages(page, followers?.values() ?? []);
           guarded?.publish(page);

@@ -188,7 +188,7 @@ export class PackedKeys {
     const removed = this.#target(link);
     let leaf = removed;
     let leafLink = link;
-    for (let next = link; this.#target(next) !== NONE; ) {
+    for (let next = link; this.#target(next) !== NONE;) {
       leafLink = next;
       leaf = this.#target(next);
       next = leaf + (this.#target(leaf + LEFT) === NONE ? RIGHT : LEFT);

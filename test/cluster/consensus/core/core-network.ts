@@ -8,10 +8,7 @@ export type Port = (typeof PORTS)[number];
 
 /** Everything on the consensus stream. */
 export type Packet =
-  | ConsensusMessage
-  | HealthReport
-  | (LeaderCheck & { readonly type: 'leaderCheck' })
-  | { readonly type: 'stamp' };
+  ConsensusMessage | HealthReport | (LeaderCheck & { readonly type: 'leaderCheck' }) | { readonly type: 'stamp' };
 
 /** The publication of one process to one member. It keeps the order of its packets. */
 export interface Stream {

@@ -52,7 +52,7 @@ export function serveWithout(world: CoreWorld, how: string, ids: readonly number
   const slowestNs = Math.max(...world.nodes.map(({ procedureNs, syncNs }) => procedureNs + syncNs));
   const inTimeNs = SECOND_NS / 2 + 2 * (world.latencyNs + slowestNs);
   const endNs = world.nowNs + OUTAGE_NS + DELAYS_PER_OUTAGE * (world.latencyNs + slowestNs);
-  for (let streak = 0; streak < STREAK; ) {
+  for (let streak = 0; streak < STREAK;) {
     assert.ok(world.nowNs < endNs, `a healthy majority does not serve\n${world.describe()}`);
     const id = `at${world.nowNs / 1e6}`;
     const isTaken = world.nodes.filter((node) => world.isRunning(node.id) && node.offer(id)).length > 0;

@@ -118,7 +118,7 @@ function withChanges(draw: Draw, scenario: ElectionScenario): ElectionScenario {
 function drawSteps(draw: Draw, size: number): readonly Step[] {
   const kinds = ['depose', ...draw.some(KINDS, draw.between(0, KINDS.length))] as const;
   const steps: Step[] = [];
-  for (const length = draw.between(10, 150); steps.length < length; ) {
+  for (const length = draw.between(10, 150); steps.length < length;) {
     const kind = draw.pick(kinds);
     if (kind === 'depose') {
       steps.push(...Array.from({ length: draw.between(1, 8) }, () => drawDeposition(draw)));

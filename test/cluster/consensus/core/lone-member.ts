@@ -170,7 +170,7 @@ export class LoneMember {
 
   /** Runs duty cycles, before each of which these events come. */
   run(ms = TICK_MS, ...events: ConsensusEvent[]): this {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       this.nowMs += TICK_MS;
       this.step(...events, this.tick);
     }

@@ -18,7 +18,7 @@ export function ruleOf(error: Error | undefined): string | undefined {
 /** Removes ever smaller parts of a failing script, as long as it breaks the same rule. Its first line stays. */
 export function shrinkScript(script: readonly string[], failure: Error): string[] {
   let lines = [...script];
-  for (let before = Infinity; lines.length < before; ) {
+  for (let before = Infinity; lines.length < before;) {
     before = lines.length;
     for (let length = lines.length >> 1; length > 0; length = length > 4 ? length >> 1 : length - 1) {
       for (let start = lines.length - length; start > 0; start -= length > 4 ? length : 1) {

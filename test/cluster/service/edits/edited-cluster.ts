@@ -154,7 +154,7 @@ export class EditedCluster {
   async stop(members: readonly SimulatedMember[] = this.members, apartMs = 0) {
     const startNs = this.world.now;
     const signalNs = (member: SimulatedMember) => startNs + members.indexOf(member) * apartMs * MILLISECOND_NS;
-    for (let left = members.filter(({ isThere }) => isThere); left.length > 0; ) {
+    for (let left = members.filter(({ isThere }) => isThere); left.length > 0;) {
       let ready: SimulatedMember[] = [];
       await this.until(() => {
         ready = left.filter((each) => !each.isRunning || (this.world.now >= signalNs(each) && each.prepareToClose()));
