@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { useAeronJdk } from './jdk.ts';
 import { ROOT } from './run.ts';
 
 /** The path of an `aeron-all-<version>.jar` to use as the current release. It is never downloaded. */
@@ -71,12 +72,11 @@ export function sbeClassPath(): string {
 }
 
 /**
- * Downloads the jars if they are missing, and compiles our Java sources if they have changed.
+ * Chooses the JDK, downloads the jars if they are missing, and compiles our Java sources if they have changed.
  * @throws Error when a tool is missing, or a download or the compilation fails
  */
 export function prepareJava(): void {
-  need('java', ['-version'], 'a JDK, 17 or newer');
-  need('javac', ['-version'], 'a JDK, 17 or newer');
+  useAeronJdk();
   mkdirSync(CACHE, { recursive: true });
   const versions = Object.values(AERON_VERSIONS);
   fetchJars([

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -80,5 +80,13 @@ describe('the clustered-service template', () => {
       assert.equal(await start.exit(), 1);
       assert.match(start.output, expected);
     }
+  });
+
+  it('names a Java on which its Aeron does not start', async () => {
+    const folder = mkdtempSync(join(parent, 'jdk-'));
+    writeFileSync(join(folder, 'java'), '#!/bin/sh\necho openjdk 25.0.3\n', { mode: 0o755 });
+    const start = keeper.start(`env PATH="${folder}" "${process.execPath}" build/start.js --java`);
+    assert.equal(await start.exit(), 1);
+    assert.match(start.output, /^Aeron 1\.47\.4 does not start on Java 25\. Put Java 21 first on the PATH/);
   });
 });

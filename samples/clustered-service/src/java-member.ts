@@ -28,6 +28,9 @@ export function requireJava(): void {
       `--java needs Java 17 or later on the PATH, but found ${version ?? 'none'}. Install it, or leave out --java.`,
     );
   }
+  if (Number(version) >= 25 && JAR.endsWith(`-${VERSION}.jar`)) {
+    exitWith(`Aeron ${VERSION} does not start on Java ${version}. Put Java 21 first on the PATH, or leave out --java.`);
+  }
   if (!existsSync(JAR)) {
     exitWith(
       `--java needs Aeron's jar, but ${JAR} does not exist. Set AERON_JAR to the path of an aeron-all jar, or download it:\n` +
