@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from './run.ts';
 
-/** The oldest version that `engines` allows. conda-forge has no build of it, so it comes from npm. */
+/** The oldest version on which existing installations keep running. conda-forge has no build of it, so it comes from npm. */
 export const OLDEST_NODE = '20.10.0';
 
 /**
- * The program of another version of Node.js, such as '26', which is installed on first use. It is alone in its folder, so that
+ * The program of another version of Node.js, such as '24', which is installed on first use. It is alone in its folder, so that
  * the folder can go on PATH: conda-forge's `bin` also has its own openssl and more.
  */
 export function nodeOf(version: string): string {

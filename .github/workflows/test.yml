@@ -23,7 +23,6 @@ jobs:
           - ubuntu-24.04-arm
           - macos-15-intel
           - macos-15 # arm64
-        node: [20, 26]
         shard: [1, 2]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
@@ -33,21 +32,17 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run check
-        if: matrix.os == 'ubuntu-24.04' && matrix.node == 20 && matrix.shard == 1
+        if: matrix.os == 'ubuntu-24.04' && matrix.shard == 1
       - run: npm test -- --quick --shard ${{ matrix.shard }}/2
       - name: Fail over between real processes
         if: matrix.shard == 2
         run: npm run tutorial
 
   windows:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [22, 26]
     runs-on: windows-2025
     timeout-minutes: 30
     steps:
@@ -56,7 +51,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run example

@@ -1,5 +1,5 @@
 # The image of all processes. `up` builds it from the artifact, which has the production packages, and no keys or data.
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /app
 COPY node_modules node_modules
 COPY package.json artifact.json ./

@@ -92,7 +92,7 @@ async function runProcess(
       cwd: ROOT,
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       // Below `node --test`, this variable would replace the reporter.
-      env: { ...process.env, NODE_TEST_CONTEXT: undefined, ...(node !== undefined && variablesFor(program)) },
+      env: { ...process.env, NODE_TEST_CONTEXT: undefined, ...variablesFor(program) },
     },
   );
   let reached = 0;
@@ -151,8 +151,8 @@ async function runProcess(
   return reached;
 }
 
-/** Makes the processes that a test starts use its version of Node.js too. */
+/** Makes the processes that a test starts use its version of Node.js too. There are hundreds, so they share compiled code. */
 function variablesFor(program: string): NodeJS.ProcessEnv {
-  const folder = dirname(program);
-  return { PATH: folder + delimiter + process.env['PATH'], NODE_COMPILE_CACHE: join(folder, '..', 'compiled') };
+  const folder = program === process.execPath ? '' : dirname(program) + delimiter;
+  return { PATH: folder + process.env['PATH'], NODE_COMPILE_CACHE: join(ROOT, '.cache', 'compiled') };
 }

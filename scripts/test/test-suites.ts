@@ -15,16 +15,16 @@ export interface TestRun {
 /** The folders of test/ that are slow, like every `*.slow.test.ts`. They pack the package, need root, or kill processes. */
 const SLOW_FOLDERS = ['package', 'faults', 'network', 'robustness'];
 
-/** Slow tests start hundreds of processes, which is faster with the compile cache that Node.js 20 lacks. */
-export const NEWEST_NODE = '26';
+/** Installations from before aeron-ts 0.7.0 may still have this version. */
+export const EARLIER_NODE = '20';
 
 /** What CI runs a second time, because it depends on the version: system calls, memory, threads, the guard, proxies and HTTP. */
-const REPEATED: readonly (readonly [node: string | undefined, pattern: RegExp])[] = [
-  [NEWEST_NODE, /^platform\/(native|memory|doorbell|determinism-guard|guard-advice)$|^agrona\/atomic-buffer$/],
-  [NEWEST_NODE, /^(threads|scripts|kit\/(encoding|state|release))\//],
-  [NEWEST_NODE, /^kit\/(http\/(handler|node-listener|http-client)|testing\/guard|smoke)$/],
+const REPEATED: readonly (readonly [node: string, pattern: RegExp])[] = [
+  [EARLIER_NODE, /^platform\/(native|memory|doorbell|determinism-guard|guard-advice)$|^agrona\/atomic-buffer$/],
+  [EARLIER_NODE, /^(threads|scripts|kit\/(encoding|state|release))\//],
+  [EARLIER_NODE, /^kit\/(http\/(handler|node-listener|http-client)|testing\/guard|smoke)$/],
   [OLDEST_NODE, /^(kit\/smoke|operations\/store\/sealed-object)$/],
-  [undefined, /^(platform\/thread\.slow|package\/package|kit\/sockets\/socket\.slow|debugger\/dev\.slow)$/],
+  [EARLIER_NODE, /^(platform\/thread\.slow|package\/package|kit\/sockets\/socket\.slow|debugger\/dev\.slow)$/],
 ];
 
 /** These fill two cores by themselves. Beside other tests, their idle processes leave no time for the work, and steps time out. */
@@ -55,13 +55,6 @@ export function runsAlone(name: string): boolean {
 
 /** The runs of a test in CI. */
 export function ciRunsOf(name: string): TestRun[] {
-  // That test compares its own version with the newest.
-  const isOnNewest = ['slow', 'ci'].includes(suiteOf(name)) && name !== 'ci/same-run';
-  const nodes = new Set([isOnNewest ? NEWEST_NODE : undefined]);
-  for (const [node, pattern] of REPEATED) {
-    if (pattern.test(name)) {
-      nodes.add(node);
-    }
-  }
-  return [...nodes].map((node) => ({ name, node }));
+  const repeats = REPEATED.filter(([, pattern]) => pattern.test(name));
+  return [{ name }, ...repeats.map(([node]) => ({ name, node }))];
 }

@@ -1,10 +1,9 @@
 #!/usr/bin/env node
-import { packageInfo } from './package-info.ts';
+import { OLDEST_WORKING_NODE } from './package-info.ts';
 
 // Everything else is loaded after this check, because an old Node.js may fail to load it.
-const needed = packageInfo().engines.node.replace('>=', '');
-if (Number.parseInt(process.versions.node, 10) < Number.parseInt(needed, 10)) {
-  console.error(`aeron: Node.js ${process.versions.node} is too old; install Node.js ${needed} or later`);
+if (Number.parseInt(process.versions.node, 10) < Number.parseInt(OLDEST_WORKING_NODE, 10)) {
+  console.error(`aeron: Node.js ${process.versions.node} is too old; install Node.js ${OLDEST_WORKING_NODE} or later`);
   process.exit(1);
 }
 

@@ -714,7 +714,7 @@ export const ERROR_CODES = {
   ],
   NO_NATIVE_PLATFORM: [
     'Drivers, clients and archives do not run on this machine, a feature needs Node.js instead of Bun or Deno, or the package @koromix/koffi-* is missing.',
-    'Use Node.js 20 or later, on Linux, macOS or Windows on x64 or arm64, and install with optional dependencies.',
+    'Use Node.js 26 or later, on Linux, macOS or Windows on x64 or arm64, and install with optional dependencies.',
   ],
   NO_PLATFORM: [
     'No platform is set, so there is no clock, network or file system.',

@@ -4,7 +4,7 @@ import { probeSocketBuffers, type SystemSocketBuffers } from '../../driver/inter
 import type { Platform } from '../../platform/mod.ts';
 import { hasUnixTools } from '../../platform/traits/mod.ts';
 import { findMemoryLimit, MEMORY_LIMIT_VARIABLE } from '../../threads/mod.ts';
-import { packageInfo } from '../package-info.ts';
+import { OLDEST_WORKING_NODE } from '../package-info.ts';
 
 const CLOCK_SOURCES = '/sys/devices/system/clocksource/clocksource0';
 const IP_SETTINGS = '/proc/sys/net/ipv4';
@@ -15,7 +15,7 @@ export interface MachineFacts {
   readonly system: 'linux' | 'darwin' | 'other';
   readonly isContainer: boolean;
   readonly nodeVersion: string;
-  /** The oldest version of Node.js that the package supports. */
+  /** The oldest version of Node.js on which the package runs. */
   readonly neededNodeVersion: string;
   /** The number of threads that can run concurrently. */
   readonly cores: number;
@@ -39,7 +39,7 @@ export function readMachine(platform: Platform): MachineFacts {
   const [first, last] = (readText(platform, `${IP_SETTINGS}/ip_local_port_range`) ?? '').split(/\s+/).map(Number);
   return {
     nodeVersion: process.versions.node,
-    neededNodeVersion: packageInfo().engines.node.replace('>=', ''),
+    neededNodeVersion: OLDEST_WORKING_NODE,
     system: !hasUnixTools() ? 'other' : name.startsWith('darwin') ? 'darwin' : 'linux',
     isContainer:
       environment.get('KUBERNETES_SERVICE_HOST') !== undefined ||

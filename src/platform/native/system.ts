@@ -10,7 +10,7 @@ const SYSTEMS: Readonly<Record<string, SystemInterface>> = { linux, darwin, win3
 export const system: SystemInterface = SYSTEMS[process.platform] ?? linux;
 export const isWindows: boolean = system === windows;
 
-/** The major version of `engines.node` in package.json. */
+/** The oldest major version on which existing installations keep running. */
 const MIN_NODE_VERSION = 20;
 
 /**

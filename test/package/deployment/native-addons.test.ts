@@ -4,7 +4,7 @@ import { testTarget } from './test-target.ts';
 
 for (const [format, version] of [
   ['systemd', Number.parseInt(process.versions.node, 10)],
-  ['compose', 24],
+  ['compose', 26],
 ] as const) {
   testTarget("up compares an addon with the servers' Node.js", { format, processes: [] }, async (target) => {
     const { project } = target.surroundings.world;
