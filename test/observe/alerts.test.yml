@@ -46,18 +46,9 @@ tests:
   - name: a handler exceeds its budget for the first time, and then again, and runs for long at last
     interval: 15s
     input_series:
-      - {
-          series: 'aeron_handler_slow_runs_total{job="a", cluster="0", member="0", handler="timer ''old''"}',
-          values: "7x120",
-        }
-      - {
-          series: 'aeron_handler_slow_runs_total{job="a", cluster="0", member="0", handler="command ''add''"}',
-          values: "_x60 1x60",
-        }
-      - {
-          series: 'aeron_service_busy_seconds{job="a", cluster="0", member="0", service="0"}',
-          values: "0x50 2 0x67 90",
-        }
+      - { series: 'aeron_handler_slow_runs_total{job="a", cluster="0", member="0", handler="timer ''old''"}', values: "7x120" }
+      - { series: 'aeron_handler_slow_runs_total{job="a", cluster="0", member="0", handler="command ''add''"}', values: "_x60 1x60" }
+      - { series: 'aeron_service_busy_seconds{job="a", cluster="0", member="0", service="0"}', values: "0x50 2 0x67 90" }
     alert_rule_test:
       - { eval_time: 14m, alertname: AeronHandlerSlow, exp_alerts: [] }
       - eval_time: 16m
@@ -229,10 +220,7 @@ tests:
       - { series: 'aeron_cluster_overloaded{job="plain", cluster="0", member="0"}', values: "0x8 1x34 0x40" }
       - { series: 'aeron_cluster_backlog_seconds{job="a", cluster="0", member="2"}', values: "0x8 4x40" }
       - { series: 'aeron_cluster_backlog_seconds{job="a", cluster="1", member="2"}', values: "0.05x24 9x12 0.05x20" }
-      - {
-          series: 'aeron_kit_call_seconds_total{job="a", cluster="0", kind="command", name="order"}',
-          values: "0+12x80",
-        }
+      - { series: 'aeron_kit_call_seconds_total{job="a", cluster="0", kind="command", name="order"}', values: "0+12x80" }
       - { series: 'aeron_kit_call_seconds_total{job="a", cluster="0", kind="query", name="count"}', values: "0+1x80" }
       - { series: 'aeron_kit_call_seconds_total{job="a", cluster="1", kind="query", name="other"}', values: "0+14x80" }
       - { series: 'aeron_kit_client_seconds_total{job="a", cluster="0", client="{{ import }}"}', values: "0+9x80" }

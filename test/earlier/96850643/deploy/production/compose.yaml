@@ -12,7 +12,7 @@ x-process: &process
   stop_grace_period: 120s
   ulimits: { nofile: 65536 }
   cap_drop: [ALL]
-  security_opt: ["no-new-privileges:true"]
+  security_opt: ['no-new-privileges:true']
   # The default driver does not rotate its files.
   logging: { driver: local }
 
@@ -20,7 +20,7 @@ services:
   member-0:
     <<: *process
     profiles: [only-member-0]
-    entrypoint: ["node", "build/server.js", "0"]
+    entrypoint: ["node","build/server.js","0"]
     restart: unless-stopped
     environment:
       NODE_ENV: "production"
@@ -28,7 +28,7 @@ services:
       AERON_CREDENTIALS: "/keys/member.key"
       AERON_MONITOR: "0.0.0.0:7430"
     env_file: [{ path: /etc/tickets-production/member.env, format: raw, required: false }]
-    volumes: ["/etc/tickets-production/member:/keys:ro", "/var/lib/tickets-production/data:/app/data"]
+    volumes: ["/etc/tickets-production/member:/keys:ro","/var/lib/tickets-production/data:/app/data"]
     healthcheck:
       test: [CMD, bash, deploy/production/lib/probe.sh, 7430/readyz]
       interval: 5s
@@ -36,7 +36,7 @@ services:
   member-1:
     <<: *process
     profiles: [only-member-1]
-    entrypoint: ["node", "build/server.js", "1"]
+    entrypoint: ["node","build/server.js","1"]
     restart: unless-stopped
     environment:
       NODE_ENV: "production"
@@ -44,7 +44,7 @@ services:
       AERON_CREDENTIALS: "/keys/member.key"
       AERON_MONITOR: "0.0.0.0:7431"
     env_file: [{ path: /etc/tickets-production/member.env, format: raw, required: false }]
-    volumes: ["/etc/tickets-production/member:/keys:ro", "/var/lib/tickets-production/data:/app/data"]
+    volumes: ["/etc/tickets-production/member:/keys:ro","/var/lib/tickets-production/data:/app/data"]
     healthcheck:
       test: [CMD, bash, deploy/production/lib/probe.sh, 7431/readyz]
       interval: 5s
@@ -52,7 +52,7 @@ services:
   member-2:
     <<: *process
     profiles: [only-member-2]
-    entrypoint: ["node", "build/server.js", "2"]
+    entrypoint: ["node","build/server.js","2"]
     restart: unless-stopped
     environment:
       NODE_ENV: "production"
@@ -60,7 +60,7 @@ services:
       AERON_CREDENTIALS: "/keys/member.key"
       AERON_MONITOR: "0.0.0.0:7432"
     env_file: [{ path: /etc/tickets-production/member.env, format: raw, required: false }]
-    volumes: ["/etc/tickets-production/member:/keys:ro", "/var/lib/tickets-production/data:/app/data"]
+    volumes: ["/etc/tickets-production/member:/keys:ro","/var/lib/tickets-production/data:/app/data"]
     healthcheck:
       test: [CMD, bash, deploy/production/lib/probe.sh, 7432/readyz]
       interval: 5s
@@ -68,18 +68,7 @@ services:
   gateway:
     <<: *process
     profiles: [only-gateway]
-    entrypoint:
-      [
-        "node_modules/.bin/aeron",
-        "gateway",
-        "a:9000,b:9000,c:9000",
-        "--service",
-        "build/ledger.js",
-        "--listen",
-        "127.0.0.1:8080",
-        "--origins",
-        "https://shop.example.com",
-      ]
+    entrypoint: ["node_modules/.bin/aeron","gateway","a:9000,b:9000,c:9000","--service","build/ledger.js","--listen","127.0.0.1:8080","--origins","https://shop.example.com"]
     restart: unless-stopped
     environment:
       NODE_ENV: "production"
@@ -97,19 +86,7 @@ services:
   backup:
     <<: *process
     profiles: [only-backup]
-    entrypoint:
-      [
-        "node_modules/.bin/aeron",
-        "backup",
-        "a:9000,b:9000,c:9000",
-        "--to",
-        "s3://backups/tickets",
-        "--follow",
-        "--keep",
-        "30d",
-        "--metrics",
-        "0.0.0.0:7429",
-      ]
+    entrypoint: ["node_modules/.bin/aeron","backup","a:9000,b:9000,c:9000","--to","s3://backups/tickets","--follow","--keep","30d","--metrics","0.0.0.0:7429"]
     restart: unless-stopped
     environment:
       NODE_ENV: "production"

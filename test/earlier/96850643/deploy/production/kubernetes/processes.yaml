@@ -32,7 +32,7 @@ spec:
   template:
     metadata:
       labels: { app: member }
-      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "7421" }
+      annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '7421' }
     spec:
       affinity:
         podAntiAffinity:
@@ -45,15 +45,12 @@ spec:
       containers:
         - name: member
           image: IMAGE
-          command: ["node", "build/server.js", "$(MEMBER)"]
+          command: ["node","build/server.js","$(MEMBER)"]
           env:
             - name: MEMBER
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
             - { name: NODE_ENV, value: "production" }
-            - {
-                name: MEMBERS,
-                value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              }
+            - { name: MEMBERS, value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000" }
             - { name: AERON_CREDENTIALS, value: "/keys/member.key" }
             - { name: AERON_MONITOR, value: "0.0.0.0:7421" }
           envFrom: [{ secretRef: { name: member-variables } }]
@@ -61,9 +58,8 @@ spec:
           # A member stays healthy during a long replay and without a quorum, when a restart would not help.
           livenessProbe: { httpGet: { path: /healthz, port: 7421 }, timeoutSeconds: 5, failureThreshold: 12 }
           # No limit for the processor: a member that is throttled misses its heartbeats.
-          resources: { requests: { cpu: "1", memory: 2Gi }, limits: { memory: 2Gi } }
-          securityContext:
-            { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          resources: { requests: { cpu: '1', memory: 2Gi }, limits: { memory: 2Gi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /app/data }
             - { name: keys, mountPath: /keys, readOnly: true }
@@ -112,24 +108,10 @@ spec:
       containers:
         - name: gateway
           image: IMAGE
-          command:
-            [
-              "node_modules/.bin/aeron",
-              "gateway",
-              "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              "--service",
-              "build/ledger.js",
-              "--listen",
-              "0.0.0.0:8080",
-              "--origins",
-              "https://shop.example.com",
-            ]
+          command: ["node_modules/.bin/aeron","gateway","member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000","--service","build/ledger.js","--listen","0.0.0.0:8080","--origins","https://shop.example.com"]
           env:
             - { name: NODE_ENV, value: "production" }
-            - {
-                name: MEMBERS,
-                value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              }
+            - { name: MEMBERS, value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000" }
             - { name: AERON_CREDENTIALS, value: "/keys/gateway.key" }
             - { name: HOST, value: "0.0.0.0" }
             - { name: PORT, value: "8080" }
@@ -138,9 +120,8 @@ spec:
           readinessProbe: { httpGet: { path: /readyz, port: 8080 }, periodSeconds: 2 }
           resources: { requests: { cpu: 100m, memory: 256Mi } }
           # Requests arrive until the proxies have noticed that the pod stops.
-          lifecycle: { preStop: { exec: { command: [sleep, "5"] } } }
-          securityContext:
-            { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: keys, mountPath: /keys, readOnly: true }
             - { name: shm, mountPath: /dev/shm }
@@ -162,50 +143,30 @@ spec:
   template:
     metadata:
       labels: { app: backup }
-      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "7429" }
+      annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '7429' }
     spec:
       serviceAccountName: backup
       # One uploads, and the other takes over if that node is lost.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
-            - {
-                weight: 100,
-                podAffinityTerm:
-                  { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: backup } } },
-              }
+            - { weight: 100, podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: backup } } } }
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext: { runAsNonRoot: true, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: backup
           image: IMAGE
-          command:
-            [
-              "node_modules/.bin/aeron",
-              "backup",
-              "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              "--to",
-              "s3://backups/tickets",
-              "--follow",
-              "--keep",
-              "30d",
-              "--metrics",
-              "0.0.0.0:7429",
-            ]
+          command: ["node_modules/.bin/aeron","backup","member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000","--to","s3://backups/tickets","--follow","--keep","30d","--metrics","0.0.0.0:7429"]
           env:
             - { name: NODE_ENV, value: "production" }
-            - {
-                name: MEMBERS,
-                value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              }
+            - { name: MEMBERS, value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000" }
             - { name: AERON_CREDENTIALS, value: "/keys/backup.key" }
             - { name: AERON_BACKUP_KEY, value: "/keys/upload.key" }
           envFrom: [{ secretRef: { name: backup-variables } }]
           readinessProbe: { httpGet: { path: /readyz, port: 7429 }, periodSeconds: 2 }
           resources: { requests: { cpu: 100m, memory: 256Mi } }
-          securityContext:
-            { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: keys, mountPath: /keys, readOnly: true }
             - { name: shm, mountPath: /dev/shm }

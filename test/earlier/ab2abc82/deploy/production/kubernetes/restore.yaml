@@ -26,20 +26,16 @@ spec:
       containers:
         - name: restore
           image: IMAGE
-          command: ["bash", "deploy/production/lib/restore-member.sh"]
+          command: ["bash","deploy/production/lib/restore-member.sh"]
           env:
             - { name: POINT, value: "POINT" }
             - { name: TARGET, value: "production" }
-            - {
-                name: MEMBERS,
-                value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              }
+            - { name: MEMBERS, value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000" }
             - { name: BACKUP, value: "s3://backups/tickets" }
             - { name: AERON_BACKUP_KEY, value: "/keys/restore.key" }
           envFrom: [{ secretRef: { name: backup-variables } }]
-          resources: { requests: { cpu: "1", memory: 2Gi } }
-          securityContext:
-            { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          resources: { requests: { cpu: '1', memory: 2Gi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /app/data }
             - { name: keys, mountPath: /keys, readOnly: true }
@@ -78,20 +74,16 @@ spec:
       containers:
         - name: restore
           image: IMAGE
-          command: ["bash", "deploy/production/lib/restore-member.sh"]
+          command: ["bash","deploy/production/lib/restore-member.sh"]
           env:
             - { name: POINT, value: "POINT" }
             - { name: TARGET, value: "production" }
-            - {
-                name: MEMBERS,
-                value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              }
+            - { name: MEMBERS, value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000" }
             - { name: BACKUP, value: "s3://backups/tickets" }
             - { name: AERON_BACKUP_KEY, value: "/keys/restore.key" }
           envFrom: [{ secretRef: { name: backup-variables } }]
-          resources: { requests: { cpu: "1", memory: 2Gi } }
-          securityContext:
-            { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          resources: { requests: { cpu: '1', memory: 2Gi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /app/data }
             - { name: keys, mountPath: /keys, readOnly: true }
@@ -130,20 +122,16 @@ spec:
       containers:
         - name: restore
           image: IMAGE
-          command: ["bash", "deploy/production/lib/restore-member.sh"]
+          command: ["bash","deploy/production/lib/restore-member.sh"]
           env:
             - { name: POINT, value: "POINT" }
             - { name: TARGET, value: "production" }
-            - {
-                name: MEMBERS,
-                value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000",
-              }
+            - { name: MEMBERS, value: "member-0.member.tickets-production.svc.cluster.local:9000,member-1.member.tickets-production.svc.cluster.local:9000,member-2.member.tickets-production.svc.cluster.local:9000" }
             - { name: BACKUP, value: "s3://backups/tickets" }
             - { name: AERON_BACKUP_KEY, value: "/keys/restore.key" }
           envFrom: [{ secretRef: { name: backup-variables } }]
-          resources: { requests: { cpu: "1", memory: 2Gi } }
-          securityContext:
-            { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          resources: { requests: { cpu: '1', memory: 2Gi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /app/data }
             - { name: keys, mountPath: /keys, readOnly: true }

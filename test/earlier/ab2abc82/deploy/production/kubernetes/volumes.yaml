@@ -4,7 +4,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: data-member-0
   namespace: tickets-production
-  labels: { app.kubernetes.io/instance: tickets-production, member: "0" }
+  labels: { app.kubernetes.io/instance: tickets-production, member: '0' }
 spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
 ---
 apiVersion: v1
@@ -12,7 +12,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: data-member-1
   namespace: tickets-production
-  labels: { app.kubernetes.io/instance: tickets-production, member: "1" }
+  labels: { app.kubernetes.io/instance: tickets-production, member: '1' }
 spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
 ---
 apiVersion: v1
@@ -20,5 +20,5 @@ kind: PersistentVolumeClaim
 metadata:
   name: data-member-2
   namespace: tickets-production
-  labels: { app.kubernetes.io/instance: tickets-production, member: "2" }
+  labels: { app.kubernetes.io/instance: tickets-production, member: '2' }
 spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
