@@ -20,8 +20,10 @@ export const EARLIER_NODE = '20';
 
 /** What CI runs a second time, because it depends on the version: system calls, memory, threads, the guard, proxies and HTTP. */
 const REPEATED: readonly (readonly [node: string, pattern: RegExp])[] = [
-  [EARLIER_NODE, /^platform\/(native|memory|doorbell|determinism-guard|guard-advice)$|^agrona\/atomic-buffer$/],
-  [EARLIER_NODE, /^(threads|scripts|kit\/(encoding|state|release))\//],
+  [EARLIER_NODE, /^platform\/(native|memory|doorbell|determinism-guard|guard-advice)$/],
+  [EARLIER_NODE, /^(threads|scripts|kit\/release)\//],
+  // These have property tests, and fast-check needs Node.js 22.
+  ['24', /^agrona\/atomic-buffer$|^kit\/(encoding|state)\//],
   [EARLIER_NODE, /^kit\/(http\/(handler|node-listener|http-client)|testing\/guard|smoke)$/],
   [OLDEST_NODE, /^(kit\/smoke|operations\/store\/sealed-object)$/],
   [EARLIER_NODE, /^(platform\/thread\.slow|package\/package|kit\/sockets\/socket\.slow|debugger\/dev\.slow)$/],
