@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { isEdited, readFiles } from '../../src/cli/deployment/generated-files.ts';
@@ -27,6 +27,12 @@ for (const state of STATES.filter((each) => existsSync(join(EARLIER, each, 'data
       const plan = readPlan(root, 'production', target)!;
       assert.doesNotThrow(() => readConfiguration(root, plan, /^(systemd|compose|kubernetes|Dockerfile)/, () => {}));
       assert.doesNotMatch(writeDeployment(root, 'production', target).join('\n'), /WARNING/);
+
+      const dockerfile = project.pathOf('deploy/production/Dockerfile');
+      assert.match(readFileSync(dockerfile, 'utf8'), /^FROM node:24-slim$/m);
+      rmSync(dockerfile);
+      writeDeployment(root, 'production', target);
+      assert.match(readFileSync(dockerfile, 'utf8'), /^FROM node:26-slim$/m);
     });
 
     for (const [format, start, skip] of [

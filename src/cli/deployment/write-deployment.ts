@@ -43,7 +43,7 @@ export function writeDeployment(root: string, target: string, settings: Deployed
       ...tasks,
     ];
   }
-  const wanted = filesOf(root, plan);
+  const wanted = filesOf(root, plan, present);
   update(join(root, folder), present, wanted);
   return [
     `Wrote ${folder} for these processes: ${plan.processes.map((each) => each.name).join(', ')}.`,
@@ -61,7 +61,7 @@ export function writeDeployment(root: string, target: string, settings: Deployed
  */
 export function readConfiguration(root: string, plan: Plan, used: RegExp, warn: (text: string) => void): Files {
   const present = readPresent(root, plan);
-  const paths = outOfDate(present, filesOf(root, plan)).filter((path) => used.test(path));
+  const paths = outOfDate(present, filesOf(root, plan, present)).filter((path) => used.test(path));
   const stale =
     'lib/common.sh' in present ? 'up' : paths.find((path) => !(path in present && isEdited(present[path]!)));
   if (stale !== undefined) {
@@ -99,10 +99,12 @@ function keptWarning({ target }: Plan, path: string): string {
   return `WARNING: deploy/${target}/${path} is out of date, and was kept because you edited it. Move it away, add the target again, and repeat your edits.`;
 }
 
-function filesOf(root: string, plan: Plan): Files {
+function filesOf(root: string, plan: Plan, present: Files): Files {
   const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
+  const samples = readFiles(join(home, 'samples', 'deploy'));
   return {
-    ...readFiles(join(home, 'samples', 'deploy')),
+    ...samples,
+    Dockerfile: dockerfileOf(samples['Dockerfile']!, present),
     up: scriptOf(root, plan, 'up'),
     restore: scriptOf(root, plan, 'restore-cluster'),
     // Many projects ignore lib/, and a shell cannot read CRLF.
@@ -114,6 +116,12 @@ function filesOf(root: string, plan: Plan): Files {
     ...kubernetesFiles(plan),
     ...(plan.origin !== undefined && hasGateway(plan) && { 'nginx.conf': nginxFile(plan.origin) }),
   };
+}
+
+/** A target from before aeron-ts 0.7.0 keeps Node.js 24, so that an upgrade neither stops `up` nor changes the servers' runtime. */
+function dockerfileOf(current: string, present: Files): string {
+  const earlier = current.replace(/^FROM node:\d+/m, 'FROM node:24');
+  return outOfDate(present, { Dockerfile: earlier }).length === 0 ? earlier : current;
 }
 
 /** Not through npx, which would offer a stranger's package if aeron-ts is not installed. A monorepo has it further up. */
