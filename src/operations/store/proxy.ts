@@ -1,8 +1,9 @@
+import { once } from 'node:events';
 import type { Agent, RequestOptions } from 'node:https';
 import { BlockList, isIP } from 'node:net';
 import { unescape as decode } from 'node:querystring';
 import type { Duplex } from 'node:stream';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { AeronError } from '../../agrona/internal.ts';
 
 /** As with the default agent of Node.js. Proxies drop idle tunnels without notice. */
@@ -45,7 +46,7 @@ export async function createProxyAgent(
 ): Promise<Agent> {
   const https = await import('node:https');
   const agent = new https.Agent({ keepAlive: true, timeout: IDLE_TIMEOUT_MS });
-  const connect = (agent as Agent & { createConnection(options: object): Duplex }).createConnection.bind(agent);
+  const connect = (agent as Agent & { createConnection(options: object): TLSSocket }).createConnection.bind(agent);
   return Object.assign(agent, {
     createConnection(
       options: ConnectionOptions,
@@ -56,11 +57,23 @@ export async function createProxyAgent(
         return connect(options);
       }
       openTunnel(address, `${isIP(host) === 6 ? `[${host}]` : host}:${port}`, { timeout: timeoutMs, signal })
-        .then((socket) => connect({ ...options, socket }))
+        .then((socket) => handshake(connect({ ...options, socket }), timeoutMs))
         .then((socket) => done(null, socket), done);
       return undefined;
     },
   });
+}
+
+/** Node.js 26 refuses to send a request on a socket that has unread data, such as the store's part of the handshake. */
+async function handshake(socket: TLSSocket, timeoutMs: number): Promise<TLSSocket> {
+  const stalled = Object.assign(new Error(`no answer for ${timeoutMs / 1000} s`), { code: 'ETIMEDOUT' });
+  const timer = setTimeout(() => socket.destroy(stalled), timeoutMs);
+  try {
+    await once(socket, 'secureConnect');
+    return socket;
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 async function openTunnel(address: string, target: string, options: RequestOptions): Promise<Duplex> {
