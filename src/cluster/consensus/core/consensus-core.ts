@@ -738,7 +738,8 @@ export class ConsensusCore {
     if (tick.appendPosition !== NULL_VALUE) {
       this.#leadership.updatePosition(tick.appendPosition);
     }
-    if (this.#needsQuorum && !this.#leadership.isFollowed() && !this.#leadership.awaitsJoin()) {
+    const leadership = this.#leadership;
+    if (this.#needsQuorum && ((!leadership.isFollowed() && !leadership.awaitsJoin()) || leadership.isDeadlocked())) {
       // Members that are heard, but cannot follow, may be able to follow another one.
       const isHeard = this.#leadership.hasActiveQuorum();
       this.#enterElection('inactive follower quorum');

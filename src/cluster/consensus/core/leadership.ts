@@ -135,14 +135,28 @@ export class Leadership {
    * first syncs of a leader may block it until its followers lose the log, and have to stop and extend their recordings again.
    */
   awaitsJoin(): boolean {
-    const { config, members, nowNs } = this.#state;
+    const { members, nowNs } = this.#state;
     const tenure = this.#tenure;
     const patience = new Patience(this.#state);
-    const limitNs = config.leaderHeartbeatTimeoutNs + (tenure.isNew ? 2 * patience.forSyncsNs : 0);
+    const limitNs = this.#silenceLimitNs;
     return isQuorum(members, (member) => {
       const { hasCopied, timeOfLastProgressNs } = tenure.follower(member);
       return nowNs - timeOfLastProgressNs < limitNs + (hasCopied ? patience.of('joinTimeoutNs') : 0);
     });
+  }
+
+  /**
+   * Whether the first entry of the term waits for a Java member that waits for it. While that member catches up, it names the
+   * term of the last entry that it has applied, so its position cannot count until that entry is committed.
+   */
+  isDeadlocked(): boolean {
+    const { isNew, timeOfUncountedCatchupNs: sinceNs } = this.#tenure;
+    return isNew && sinceNs !== undefined && this.#state.nowNs - sinceNs >= this.#silenceLimitNs;
+  }
+
+  get #silenceLimitNs(): number {
+    const syncsNs = this.#tenure.isNew ? 2 * new Patience(this.#state).forSyncsNs : 0;
+    return this.#state.config.leaderHeartbeatTimeoutNs + syncsNs;
   }
 
   /**
@@ -284,6 +298,9 @@ export class Leadership {
     const { isCatchup, leadershipTermId, logPosition } = message;
     const follower = this.#tenure.follower(member);
     follower.onAppend(leadershipTermId, logPosition, !isCatchup && message.isReplaying !== true, nowNs);
+    if (isCatchup && message.isStatic === true && leadershipTermId < this.#tenure.termId) {
+      this.#tenure.timeOfUncountedCatchupNs ??= nowNs;
+    }
     if (this.#referred.size > 0 && !isCatchup && logPosition >= commitPosition) {
       this.#referred.delete(member);
     }

@@ -44,6 +44,8 @@ export class Tenure {
   backtrackedPosition = NULL_VALUE;
   /** On a leader: the time at which a member with a newer log first canvassed; Infinity after that was reported. */
   timeOfNewerLogNs: number | undefined = undefined;
+  /** On a leader: the time at which a Java member first caught up without having applied anything of this term. */
+  timeOfUncountedCatchupNs: number | undefined = undefined;
   readonly #followers = new Map<ClusterMember, Follower>();
   readonly #startNs: number;
 

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import type { ConsensusMessage } from '../../../../src/cluster/consensus/core/messages.ts';
 import { ElectionState } from '../../../../src/cluster/protocol/mod.ts';
 import { CoreWorld, type CoreWorldOptions } from './core-world.ts';
+import { append, canvass, END, LoneMember } from './lone-member.ts';
 
 const SECOND_NS = 1_000_000_000;
 const MINUTE_NS = 60 * SECOND_NS;
@@ -127,5 +128,27 @@ describe("A member that behaves as upstream's in an election", () => {
     tell({ ...append, logPosition: 128 });
     reach(world, 0, ElectionState.LEADER_READY);
     assert.equal(told.at(-1), 128);
+  });
+});
+
+describe('a new leader beside a Java member that catches up, and so names the previous term', () => {
+  const catchup = append(2, END + 96, { leadershipTermId: 0, isCatchup: true, isStatic: true });
+
+  /** The member starts over each second, and drops the first entry of the term. */
+  function stateAfterAMinute(positionOfOther: number): string {
+    const leader = LoneMember.in('LEADING');
+    leader.tick.appendPosition = END + 96;
+    for (let second = 0; second < 60 && leader.state === 'CLOSED'; second++) {
+      leader.step(canvass(2)).run(1000, catchup, append(1, positionOfOther));
+    }
+    return leader.state;
+  }
+
+  it('steps down if it cannot commit its first entry without that member', () => {
+    assert.notEqual(stateAfterAMinute(END), 'CLOSED');
+  });
+
+  it('stays if another member has that entry', () => {
+    assert.equal(stateAfterAMinute(END + 96), 'CLOSED');
   });
 });
