@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { ROOT } from './run.ts';
 
-/** Aeron 1.47.4 and 1.44.1 do not start on JDK 25, which has changed a method of `Unsafe` that they call. */
+/** Aeron 1.47.4 does not start on JDK 25, which has changed a method of `Unsafe` that it calls. */
 const JDK_VERSION: string = '21';
 
 /**
