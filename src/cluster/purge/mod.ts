@@ -16,6 +16,7 @@ export {
   isOfLog,
   isQuiet,
   KEPT_SNAPSHOTS,
+  lengthOf,
   type PurgePlan,
   planPurge,
   SERVICE_SNAPSHOT_STREAM_ID,

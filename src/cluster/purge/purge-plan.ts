@@ -106,6 +106,12 @@ export function startFor(
   return Math.max(startPosition, base);
 }
 
+/** The bytes that a plan deletes. */
+export function lengthOf({ log, neededPosition, snapshots }: PurgePlan): number {
+  const logLength = log === undefined ? 0 : startFor(log, neededPosition) - log.startPosition;
+  return snapshots.reduce((sum, { length }) => sum + length, logLength);
+}
+
 /** The position of the request for the snapshot at this position, from which a lost recording log is restored. */
 export function erasedStartFor({ startPosition }: StoredRecording, position: number): number {
   return Math.max(startPosition, position - REQUEST_LENGTH);

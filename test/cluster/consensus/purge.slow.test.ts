@@ -6,7 +6,15 @@ import { addUndoPoint, MemberDirectory } from '../../../src/cluster/files/mod.ts
 import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
 import { AeronCounters } from '../../../src/protocol/mod.ts';
 import { NodeWorld } from './node-world.ts';
-import { filesOf, LONG_MESSAGE, PurgingMembers, SEGMENT, segmentOf, snapshotsOf } from './purging-members.ts';
+import {
+  filesOf,
+  LONG_MESSAGE,
+  leaveFreeOn,
+  PurgingMembers,
+  SEGMENT,
+  segmentOf,
+  snapshotsOf,
+} from './purging-members.ts';
 
 const SECOND_NS = 1_000_000_000;
 const MIB = 1024 * 1024;
@@ -46,8 +54,7 @@ function oneMember(options: ConsensusModuleOptions = { purgeLog: true }) {
     return () => archive.stopAllReplays(recordingId).block();
   };
   const leaveFree = (free: number) => {
-    const disk = node.host.disk('/archive');
-    disk.setCapacity(disk.totalLength - disk.usableLength + free);
+    leaveFreeOn(node.host, free);
     node.pass(SECOND_NS / 5);
   };
   return { node, client, count, write, snapshots, tool, stalledReplay, leaveFree };
@@ -300,6 +307,28 @@ describe('a member that has fallen behind the purged log', () => {
     assert.equal(filesOf(member).others, 2);
     other.kill();
     await three.write();
+  });
+
+  it('gets the log after its copy from a leader that is short of space, while that can spare it', async () => {
+    const three = new PurgingMembers({ purgeStorageSpaceThreshold: 64 * MIB, lowStorageSpaceThreshold: MIB / 4 });
+    const [leader, member, other] = await three.begin();
+    leaveFreeOn(leader.host, 16 * MIB);
+    await three.write();
+    three.world.partition([member.host.name], [leader.host.name, other.host.name]);
+    await three.settle(3 * SECOND_NS);
+    await three.snapshots(3);
+    await three.settle(10 * SECOND_NS);
+    assert.equal(snapshotsOf(leader).length, 1);
+    three.world.heal();
+    await three.until(() => !member.isRunning, 'it terminates');
+    const { logStart } = filesOf(leader);
+    await three.snapshots(3);
+    assert.equal(filesOf(leader).logStart, logStart, 'the leader keeps its log for the member');
+    leaveFreeOn(leader.host, MIB);
+    await three.settle(SECOND_NS);
+    assert.equal(snapshotsOf(leader).length, 1, 'the leader needs the space itself');
+    assert.equal(filesOf(leader).logStart, segmentOf(snapshotsOf(leader)[0]!));
+    assert.match(await three.restartWhenBehind(member), /^START from sum=140 /);
   });
 
   it('copies it from the only other member, which has no quorum', async () => {

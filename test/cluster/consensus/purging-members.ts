@@ -35,6 +35,12 @@ export function segmentOf(position: number): number {
   return position - (position % SEGMENT);
 }
 
+/** Shrinks or grows the disk of a member. */
+export function leaveFreeOn(host: SimulatedHost, free: number): void {
+  const disk = host.disk(ARCHIVE_DIRECTORY);
+  disk.setCapacity(disk.totalLength - disk.usableLength + free);
+}
+
 const readers = new WeakMap<SimulatedHost, Platform>();
 
 function readerOf(host: SimulatedHost): Platform {

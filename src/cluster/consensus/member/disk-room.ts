@@ -30,6 +30,8 @@ const UNCHECKED_LENGTH = 64 * KIB;
 /** Watches the free space on the disk of this member. */
 export class DiskRoom {
   room: Room = Room.PLENTY;
+  /** The free bytes at the last check. */
+  #free: number = Number.POSITIVE_INFINITY;
   readonly #context: ConsensusModuleContext;
   readonly #report: ErrorHandler;
   /** The worst stage that was reported since the disk last had plenty of space. Each purge leaves a stage for a while. */
@@ -46,6 +48,14 @@ export class DiskRoom {
   get earlySnapshotLength(): number {
     const { purgeLog, purgeStorageSpaceThreshold } = this.#context;
     return purgeLog && this.room <= Room.SHORT ? purgeStorageSpaceThreshold / 8 : 0;
+  }
+
+  /**
+   * Whether old data of this length may stay on a disk that is short of space. It may take a quarter of what would be free without
+   * it, so that it is purged before the next snapshot needs the space.
+   */
+  canSpare(length: number): boolean {
+    return length <= (this.#free + length) / 4;
   }
 
   /** Checks the free space if that is due, and reports when it has become less. Returns whether there is space for new work. */
@@ -72,6 +82,7 @@ export class DiskRoom {
       this.#reported = room;
     }
     this.room = room;
+    this.#free = free;
     return room !== Room.NONE;
   }
 

@@ -9,7 +9,15 @@ import {
   undoWindowMs,
 } from '../../files/mod.ts';
 import { ClusterEvent } from '../../protocol/mod.ts';
-import { isQuiet, KEPT_SNAPSHOTS, listRecordings, planPurge, purge, purgeUnlessReplayed } from '../../purge/mod.ts';
+import {
+  isQuiet,
+  KEPT_SNAPSHOTS,
+  lengthOf,
+  listRecordings,
+  planPurge,
+  purge,
+  purgeUnlessReplayed,
+} from '../../purge/mod.ts';
 import type { ConsensusModuleContext } from '../context.ts';
 import type { LogRecording } from '../log/log-recording.ts';
 import { type DiskRoom, Room } from '../member/disk-room.ts';
@@ -36,7 +44,7 @@ export interface PurgerParts {
 /**
  * Deletes old snapshots and old log: after the start, after each snapshot, and when the disk fills. Each member decides alone,
  * by its own snapshots, and waits for no member that is away: that one copies a snapshot when it is back. Only the
- * leader waits for a member that is doing so, unless its disk is short of space.
+ * leader waits for a member that is doing so, as long as its disk can spare the space.
  */
 export class Purger {
   readonly #p: PurgerParts;
@@ -44,6 +52,8 @@ export class Purger {
   #snapshotCount: number | undefined;
   #room: Room = Room.PLENTY;
   #retryNs = Number.POSITIVE_INFINITY;
+  /** The bytes that the last attempt has left for a member that copies. */
+  #keptLength = 0;
   /** The position up to which a purge was complete, and the time at which that last advanced. */
   #purgedPosition = 0;
   #advancedNs: number | undefined;
@@ -56,13 +66,22 @@ export class Purger {
   poll(nowNs: number): void {
     const { background, context, core, disk, snapshotCount } = this.#p;
     this.#watchRetention(nowNs);
-    const isDue = snapshotCount.get() !== this.#snapshotCount || disk.room < this.#room || nowNs >= this.#retryNs;
+    const isDue =
+      snapshotCount.get() !== this.#snapshotCount ||
+      disk.room < this.#room ||
+      nowNs >= this.#retryNs ||
+      (this.#keptLength > 0 && !this.#keeps(this.#keptLength));
     if (context.purgeLog && isDue && background.isEmpty && (disk.room <= Room.SHORT || !core.keepsLog)) {
       this.#snapshotCount = snapshotCount.get();
       this.#room = disk.room;
       this.#retryNs = Number.POSITIVE_INFINITY;
+      this.#keptLength = 0;
       background.add(this.#attempt());
     }
+  }
+
+  #keeps(length: number): boolean {
+    return this.#p.core.keepsLog && this.#p.disk.canSpare(length);
   }
 
   /** Purging advances four times per retention, and at first after two snapshots. */
@@ -97,7 +116,7 @@ export class Purger {
     }
   }
 
-  /** Returns false when a replay has kept something, or the archive is still erasing. */
+  /** Returns false when a replay or a member that copies has kept something, or the archive is still erasing. */
   *#purge(): Procedure<boolean> {
     const { archive, context, recording, recordingLog } = this.#p;
     // A snapshot that is entered later may be missing from the list of recordings.
@@ -107,6 +126,11 @@ export class Purger {
       this.#room <= Room.SHORT
         ? planPurge(entries, recordings, 1)
         : planPurge(entries, recordings, KEPT_SNAPSHOTS, this.#holdUndoPoint());
+    const length = lengthOf(plan);
+    if (this.#keeps(length)) {
+      this.#keptLength = length;
+      return false;
+    }
     const erases = context.retentionSeconds > 0 && isQuiet(plan);
     const { erasure, heldRecordingId, snapshots, startPosition } = yield* purge(archive, plan, erases);
     recording.startPosition = startPosition;

@@ -7,6 +7,7 @@ import { AeronCounters, CncFile } from '../../../../src/protocol/mod.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../../../../src/simulation/member-components.ts';
 import type { SimulatedMember } from '../../../../src/simulation/mod.ts';
 import { AERON_DIRECTORY } from '../node-world.ts';
+import { leaveFreeOn, SEGMENT } from '../purging-members.ts';
 import { ThreeMembers } from '../three-members.ts';
 
 const { NEUTRAL, SNAPSHOT } = ClusterControlToggle;
@@ -51,9 +52,12 @@ function askTwice(): Authenticator {
 }
 
 /** A cluster whose log has messages before a snapshot and after it. */
-async function withSnapshot(three: ThreeMembers, message = 'add 1'): Promise<SimulatedMember> {
+async function withSnapshot(three: ThreeMembers, message = 'add 1', ballast = 0): Promise<SimulatedMember> {
   await three.connect();
   const leader = await three.leader();
+  if (ballast > 0) {
+    three.send(`grow ${ballast}`);
+  }
   for (let i = 0; i < 20; i++) {
     three.send(message);
   }
@@ -211,10 +215,11 @@ describe('a member that has lost all of its files', () => {
       consensusModule: { purgeLog: true, purgeStorageSpaceThreshold: 2 ** 50 },
       onError: (_, { message }) => errors.push(message),
     });
-    const leader = await withSnapshot(three, LONG_MESSAGE);
+    const leader = await withSnapshot(three, LONG_MESSAGE, SEGMENT);
     const member = three.cluster.members.find((each) => each !== leader)!;
     await startWiped(three, member);
     await interrupt(three, member, leader, async () => {
+      leaveFreeOn(leader.host, 3 * SEGMENT);
       three.toggle(leader, NEUTRAL, SNAPSHOT);
       await three.until(() => !recordingsOf(leader).includes('1'), 'the first snapshot is deleted');
     });
