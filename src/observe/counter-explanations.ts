@@ -3,6 +3,7 @@ import {
   BACKLOG_TYPE_ID,
   BUSY_SERVICE_TYPE_ID,
   CLOCK_DIFFERENCE_TYPE_ID,
+  DEFERRED_LENGTH_TYPE_ID,
   HELD_TIME_TYPE_ID,
   LIMIT_TYPE_ID,
   LIMITS,
@@ -197,6 +198,8 @@ const BY_TYPE: Readonly<Record<number, string>> = {
   [SERVICE_COST_TYPE_ID]:
     'The time that the service has recently needed for a byte of the log, in picoseconds; -1 while it is blocked.',
   [SERVICE_READS_TYPE_ID]: 'Bytes of the queries outside the log that the service has answered or dropped.',
+  [DEFERRED_LENGTH_TYPE_ID]:
+    'The length of the log for which the next snapshot may wait: that of the last one, or 0 when a replay would take too long.',
   [DAMAGED_RECORDING_TYPE_ID]:
     'Exists if the archive has found that the recording in the label has changed on the disk.',
   [Type.SKIP_REQUESTS_TYPE_ID]: 'Requests of `aeron skip` that the driver has received.',

@@ -86,6 +86,7 @@ export class MemberRounds {
     hasRoom: true,
     logStartPosition: 0,
     earlySnapshotLength: 0,
+    deferredSnapshotLength: 0,
   };
   #slowTickDeadlineNs = Number.NEGATIVE_INFINITY;
   #timeOfLastElectionNs = 0;
@@ -326,6 +327,7 @@ export class MemberRounds {
     purger.poll(nowNs);
     this.#p.oldLogs.poll(nowNs);
     this.#p.controls.poll();
+    this.#tick.deferredSnapshotLength = disk.deferredLength(logSide.backlog.deferredLength);
     this.#p.stops?.poll();
     let workCount = this.pollArchive() + peers.slowTick(nowNs);
     if (core.isLeader && !core.isInElection) {

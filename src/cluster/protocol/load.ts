@@ -16,6 +16,9 @@ export const SERVICE_READS_TYPE_ID = 1243;
 /** Type of the counter with the index in `LIMITS` of what holds back the calls at a leader; see `LimitMonitor`. */
 export const LIMIT_TYPE_ID = 1244;
 
+/** Type of the counter with the length of a service's last snapshot; 0 once the log since then has taken `maxReplayNs`. */
+export const DEFERRED_LENGTH_TYPE_ID = 1245;
+
 /** The reasons for which a leader holds back or refuses calls. Tools of other versions read the indexes, so only append. */
 export const LIMITS = [
   'none',

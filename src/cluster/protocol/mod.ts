@@ -38,6 +38,7 @@ export { ClusterError, ClusterEvent } from './errors.ts';
 export { LATER_ACK_ID, SNAPSHOT_FOLLOWS } from './later-snapshots.ts';
 export {
   BACKLOG_TYPE_ID,
+  DEFERRED_LENGTH_TYPE_ID,
   framedLength,
   HELD_TIME_TYPE_ID,
   type Hold,

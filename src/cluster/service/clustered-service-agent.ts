@@ -130,7 +130,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     this.cluster.sums = sums;
     this.comparison = sums && new MemberComparison(this.cluster, this.consensusModuleProxy, sums);
     this.acks = new ServiceAcks(this.cluster, this.consensusModuleProxy, resources.errorHandler);
-    this.snapshots = new ServiceSnapshots(this.cluster, service, resources.archiveOptions);
+    this.snapshots = new ServiceSnapshots(this.cluster, service, resources.archiveOptions, resources.deferral);
     this.logHandler = new ServiceLogHandler({
       cluster: this.cluster,
       service,
@@ -407,7 +407,8 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       count = this.takeTurn(image, limit);
     } finally {
       this.handlerTimes?.end();
-      turns.end(count > 0 ? image.position + reads.finishedLength - start : 0);
+      const durationNs = turns.end(count > 0 ? image.position + reads.finishedLength - start : 0);
+      this.resources.deferral?.onApplied(durationNs);
     }
     if (count === 0 && logAdapter.isDone) {
       this.closeLog();
@@ -514,6 +515,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       return;
     }
     this.cluster.sums?.onSnapshot();
+    this.resources.deferral?.onBegin();
     let recordingId = NULL_VALUE;
     let failure: unknown;
     this.cluster.entryCallback = 'onTakeSnapshot';

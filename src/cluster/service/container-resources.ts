@@ -27,6 +27,7 @@ import {
   BUSY_SERVICE_TYPE_ID,
   checkAeron,
   connectAeron,
+  DEFERRED_LENGTH_TYPE_ID,
   SERVICE_COST_TYPE_ID,
   SERVICE_READS_TYPE_ID,
   SnapshotDuration,
@@ -35,6 +36,7 @@ import type { ClusteredService } from './api/clustered-service.ts';
 import { SERVICE_OPTIONS, type ServiceOptions } from './api/container-options.ts';
 import { guardedService } from './guarded-service.ts';
 import { withSbeRules } from './replay/cluster-sbe-rules.ts';
+import { SnapshotDeferral } from './snapshots/snapshot-deferral.ts';
 import { BusySign } from './times/busy-sign.ts';
 import { HandlerCounters } from './times/handler-counters.ts';
 import { HandlerTimes } from './times/handler-times.ts';
@@ -66,6 +68,8 @@ export class ContainerResources {
   readonly handlerTimes: HandlerTimes | undefined;
   readonly costCounter: AtomicCounter;
   readonly readsCounter: AtomicCounter;
+  /** Undefined when `maxReplayNs` is 0. */
+  readonly deferral: SnapshotDeferral | undefined;
   private readonly counters: AtomicCounter[] = [];
   private readonly endGuard: (() => void) | undefined;
 
@@ -100,6 +104,7 @@ export class ContainerResources {
       this.snapshotDuration = this.newSnapshotDuration();
       this.costCounter = this.addCounter(SERVICE_COST_TYPE_ID, 'Cluster service cost in ps per byte');
       this.readsCounter = this.addCounter(SERVICE_READS_TYPE_ID, 'Cluster service finished reads in bytes');
+      this.deferral = options.maxReplayNs > 0 ? this.newDeferral() : undefined;
       this.handlerTimes = options.handlerBudgetNs > 0 ? this.newHandlerTimes() : undefined;
       this.archiveOptions = this.concludeArchiveOptions(sources);
       this.concludeMarkFile(aeronDirectoryName);
@@ -169,6 +174,11 @@ export class ContainerResources {
       ),
       snapshotDurationThresholdNs,
     );
+  }
+
+  private newDeferral(): SnapshotDeferral {
+    const counter = this.addCounter(DEFERRED_LENGTH_TYPE_ID, 'Cluster service deferred snapshot length in bytes');
+    return new SnapshotDeferral(counter, this.options.maxReplayNs);
   }
 
   private newHandlerTimes(): HandlerTimes {

@@ -23,6 +23,11 @@ const TERM_LENGTH = 4 * MIB;
  * seconds. A snapshot takes memory and processor time, so it must be rare: at 1,000 calls in a second, there is one in half an hour.
  */
 const SNAPSHOT_LOG_LENGTH = 256 * MIB;
+/**
+ * A larger state gets a snapshot when the log is as long as it, so that snapshots write no more than the log does, or when the
+ * service has worked for this time. A crash may come at the end of the next snapshot, and the replay should take under a minute.
+ */
+const MAX_REPLAY_NS = 30 * SECOND_NS;
 /** A service with few calls has a snapshot once a day, so that a new version of it applies no calls of long ago. */
 const SNAPSHOT_INTERVAL_NS = 24 * 3600 * SECOND_NS;
 
@@ -62,6 +67,7 @@ export function productionOptions(
   const { member, join, fileSyncLevel = 1, credentials, authenticator, node = {} } = options;
   const { root: directory, clusterDir, archiveDir } = files;
   const needsJava = files.has('java-compatible');
+  const maxReplayNs = node.consensusModule?.snapshotLogLength === undefined ? MAX_REPLAY_NS : 0;
   const replicationChannel = `aeron:udp?endpoint=${address.host}:0|alias=copy`;
   return {
     driver: withNetworkDefaults(
@@ -103,6 +109,6 @@ export function productionOptions(
       ...(authenticator !== undefined && { authenticatorModule: moduleUrl(authenticator) }),
       ...node.consensusModule,
     },
-    services: [{ ...containerOptionsOf(options), ...hosted.service }],
+    services: [{ ...containerOptionsOf(options), maxReplayNs, ...hosted.service }],
   };
 }

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
+import { SnapshotDeferral } from '../../../src/cluster/service/snapshots/snapshot-deferral.ts';
 import { AeronCounters } from '../../../src/protocol/mod.ts';
 import { NodeWorld } from './node-world.ts';
+import { leaveFreeOn } from './purging-members.ts';
 import { ThreeMembers } from './three-members.ts';
 
 const KIB = 1024;
@@ -131,5 +133,69 @@ describe('a member that takes snapshots by itself', () => {
   it('refuses values that can only be mistakes', () => {
     assert.throws(() => start({ snapshotLogLength: 256 }), /snapshotLogLength.* must be at least 64k/);
     assert.throws(() => start({ snapshotIntervalNs: 60 }), /snapshotIntervalNs.* must be at least 1s/);
+  });
+});
+
+describe('members with maxReplayNs', () => {
+  /** Their state has 450 KiB, and they have just taken a snapshot. */
+  async function withLargeState(maxReplay: string) {
+    const three = new ThreeMembers({
+      consensusModule: {
+        snapshotLogLength: 100 * KIB,
+        purgeStorageSpaceThreshold: 1024 * KIB,
+        lowStorageSpaceThreshold: 0,
+      },
+      variables: { AERON_CLUSTER_SERVICE_MAX_REPLAY: maxReplay },
+    });
+    await three.connect();
+    const leader = await three.leader();
+    const count = () => three.logs[leader.id]!.filter(isSnapshot).length;
+    three.send(`grow ${450 * KIB}`);
+    await write(three);
+    await three.until(() => count() === 1);
+    await three.settle();
+    const writesUntilNext = async () => {
+      let writes = 0;
+      for (const before = count(); count() === before; writes++) {
+        await write(three);
+        await three.settle(SECOND_NS / 5);
+      }
+      return writes;
+    };
+    return { three, leader, writesUntilNext };
+  }
+
+  it('wait until the log is as long as the last snapshot', async () => {
+    const { writesUntilNext } = await withLargeState('30s');
+    assert.deepEqual([await writesUntilNext(), await writesUntilNext()], [5, 5]);
+  });
+
+  it('do not wait without it', async () => {
+    const { writesUntilNext } = await withLargeState('0');
+    assert.equal(await writesUntilNext(), 1);
+  });
+
+  it('do not wait when the disk could not hold the longer log beside two snapshots', async () => {
+    const { leader, writesUntilNext } = await withLargeState('30s');
+    leaveFreeOn(leader.host, 3000 * KIB);
+    assert.equal(await writesUntilNext(), 1);
+  });
+});
+
+describe('SnapshotDeferral', () => {
+  it('ends when the log since the start of the last stored snapshot has taken its time', () => {
+    let length = 0;
+    const deferral = new SnapshotDeferral({ setRelease: (value) => void (length = value) }, 30);
+    const after = (durationNs: number) => {
+      deferral.onApplied(durationNs);
+      return length;
+    };
+    after(100);
+    deferral.onBegin();
+    after(10);
+    deferral.onStored(5000);
+    assert.equal(after(19), 5000);
+    deferral.onBegin(); // This one fails.
+    assert.equal(after(1), 0);
   });
 });

@@ -111,6 +111,7 @@ export class CoreState {
   /** See `Tick`. */
   logStartPosition = 0;
   earlySnapshotLength = 0;
+  deferredSnapshotLength: number = 0;
   moduleState: ConsensusModuleState = ConsensusModuleState.INIT;
   /** The time of the last message from a leader of this term or a newer one. */
   timeOfLastLeaderUpdateNs = LONG_AGO_NS;
@@ -235,6 +236,7 @@ export class CoreState {
     this.thisMember.hasRoom = tick.hasRoom;
     this.logStartPosition = tick.logStartPosition;
     this.earlySnapshotLength = tick.earlySnapshotLength;
+    this.deferredSnapshotLength = tick.deferredSnapshotLength ?? 0;
   }
 
   sendHello(to: ClusterMember, kind: Hello['kind']): void {

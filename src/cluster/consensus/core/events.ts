@@ -27,6 +27,8 @@ export interface Tick {
   logStartPosition: number;
   /** The length of the log after which a snapshot is due early, because the disk is filling; 0 while it is not. */
   earlySnapshotLength: number;
+  /** Replaces `snapshotLogLength` if it is greater. */
+  deferredSnapshotLength?: number;
 }
 
 /** The member has loaded its snapshot and its recording log, and the first election begins. Passed once. */

@@ -13,6 +13,7 @@ interface ScheduleState {
   readonly nowNs: number;
   readonly publicationPosition: number;
   readonly earlySnapshotLength: number;
+  readonly deferredSnapshotLength: number;
 }
 
 /**
@@ -61,13 +62,13 @@ export class SnapshotSchedule {
 
   /** Whether the leader has to take a snapshot now. Only retention needs one when nothing was logged since the last. */
   get isDue(): boolean {
-    const { config, earlySnapshotLength, nowNs, publicationPosition } = this.#state;
+    const { config, deferredSnapshotLength, earlySnapshotLength, nowNs, publicationPosition } = this.#state;
     const { snapshotIntervalNs, snapshotLogLength } = config;
     if (this.#isDueForRetention) {
       return true;
     }
     const length = publicationPosition - this.#position;
-    const isLong = snapshotLogLength > 0 && length >= snapshotLogLength;
+    const isLong = snapshotLogLength > 0 && length >= Math.max(snapshotLogLength, deferredSnapshotLength);
     const isEarly = earlySnapshotLength > 0 && length >= earlySnapshotLength;
     const isOld = snapshotIntervalNs > 0 && nowNs - this.#timeOfSnapshotNs >= snapshotIntervalNs;
     return length > 0 && nowNs >= this.#notBeforeNs && (isLong || isEarly || isOld);

@@ -58,6 +58,15 @@ export class DiskRoom {
     return length <= (this.#free + length) / 4;
   }
 
+  /**
+   * The length of the log for which the next snapshot may wait, after one of this length. It leaves room for two snapshots that
+   * have grown by as much, before the first warning.
+   */
+  deferredLength(snapshotLength: number): number {
+    const spare = this.#free - STAGES[Room.LOW][0] * this.#context.purgeStorageSpaceThreshold;
+    return Math.max(0, Math.min(snapshotLength, spare / 2 - snapshotLength));
+  }
+
   /** Checks the free space if that is due, and reports when it has become less. Returns whether there is space for new work. */
   look(nowNs: number, appendPosition: number): boolean {
     if (nowNs < this.#deadlineNs && Math.abs(appendPosition - this.#checkedPosition) < UNCHECKED_LENGTH) {

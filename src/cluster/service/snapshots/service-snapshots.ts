@@ -25,6 +25,7 @@ import type { WriteState } from '../state/copied-state.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
 import { ServiceSnapshotLoader } from './service-snapshot-loader.ts';
 import { ServiceSnapshotTaker } from './service-snapshot-taker.ts';
+import type { SnapshotDeferral } from './snapshot-deferral.ts';
 import { awaitsFirstMessage, MORE_FOLLOWS, markingServices, truncated } from './truncation.ts';
 
 /** The state of the container at the position of a snapshot. */
@@ -41,13 +42,20 @@ export class ServiceSnapshots {
   private readonly cluster: ServiceCluster;
   private readonly service: ClusteredService;
   private readonly archiveOptions: AeronArchiveOptions;
+  private readonly deferral: SnapshotDeferral | undefined;
   /** Checks that the archive is still recording the snapshot that the service is writing in `onTakeSnapshot`. */
   private checkRecording: (() => void) | undefined;
 
-  constructor(cluster: ServiceCluster, service: ClusteredService, archiveOptions: AeronArchiveOptions) {
+  constructor(
+    cluster: ServiceCluster,
+    service: ClusteredService,
+    archiveOptions: AeronArchiveOptions,
+    deferral?: SnapshotDeferral,
+  ) {
     this.cluster = cluster;
     this.service = service;
     this.archiveOptions = archiveOptions;
+    this.deferral = deferral;
   }
 
   /**
@@ -72,6 +80,7 @@ export class ServiceSnapshots {
         if (image.isEndOfStream && (image.position < stopPosition || awaitsFirstMessage(image))) {
           throw truncated(image);
         }
+        this.deferral?.onStored(stopPosition);
       } finally {
         subscription.close();
       }
@@ -163,6 +172,7 @@ export class ServiceSnapshots {
         check();
         yield;
       }
+      this.deferral?.onStored(publication.position);
       return recordingId;
     } catch (error) {
       yield* this.discard(publication, archive, recordingId);

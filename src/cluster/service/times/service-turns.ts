@@ -71,10 +71,13 @@ export class ServiceTurns {
     }
   }
 
-  /** @param length the bytes that the turn has handled */
-  end(length: number): void {
+  /**
+   * Returns the duration of the turn.
+   * @param length the bytes that it has handled
+   */
+  end(length: number): number {
+    const durationNs = this.#stepNs - this.#beginNs;
     if (length > 0) {
-      const durationNs = this.#stepNs - this.#beginNs;
       this.#cyclesToYield = Math.min(Math.floor((durationNs - MAX_TURN_NS) / TURN_NS), MAX_YIELDED_CYCLES);
       this.#durationsNs[this.#index] = durationNs;
       this.#lengths[this.#index] = length;
@@ -82,6 +85,7 @@ export class ServiceTurns {
       this.#publish();
     }
     this.#beginNs = Number.POSITIVE_INFINITY;
+    return durationNs;
   }
 
   #publish(): void {

@@ -12,6 +12,7 @@ function leader(config: { snapshotLogLength?: number; snapshotIntervalNs?: numbe
     config: { snapshotLogLength: 0, snapshotIntervalNs: 0, ...config },
     nowNs: 7 * DAY_NS,
     earlySnapshotLength: 0,
+    deferredSnapshotLength: 0,
     publicationPosition: 1500,
   };
   const schedule = new SnapshotSchedule(state, 1000);
