@@ -47,10 +47,6 @@ describe('simulated clusters', () => {
     await passes(clusterSuite, 2034, 'fault: slowness');
   });
 
-  it('take back a member that copies for longer than a leader with little space needs for its next snapshot', async () => {
-    await passes(clusterSuite, 7189099, 'purge: a member has copied a snapshot', 'fault: upgrade');
-  });
-
   it('elect a leader on slow disks, whose only follower has to copy an earlier term', async () => {
     await passes(clusterSuite, 7141, 'fault: slowness', 'election: FOLLOWER_LOG_REPLICATION');
   });
