@@ -95,6 +95,11 @@ export class RowCodec {
    * @throws AeronError MALFORMED_DATA
    */
   decode(bytes: Uint8Array, start: number, end: number): Row {
+    const known = bytes[start] === MAX_SHAPES ? undefined : this.layoutOf(bytes[start]!);
+    if (known !== undefined) {
+      // The result of `read` is a literal, which a long scan must avoid.
+      return Object.freeze(known.make(decodeFields(bytes, start + 1, end, known.names, freeze)));
+    }
     const { layout, values } = this.read(bytes, start, end);
     return Object.freeze(layout.make(values));
   }

@@ -40,6 +40,17 @@ export interface TableAccess {
   apply(change: Change): void;
 }
 
+/*
+ * A long scan creates nothing from a literal. V8 may take one for long-lived during a garbage collection, and would then fill the
+ * old generation with all further rows: see `Layout`.
+ */
+const NO_ROWS: readonly Row[] = [{}].slice(1);
+const Yielded = function (this: IteratorYieldResult<Row>, value: Row): void {
+  this.done = false;
+  this.value = value;
+} as unknown as { new (value: Row): IteratorYieldResult<Row>; prototype: object };
+Yielded.prototype = Object.prototype;
+
 /** Reads a range row by row, while the table may change. */
 export class Scan extends ViewIterator<Row> {
   /** The number of unread rows, whatever the limit. */
@@ -67,7 +78,7 @@ export class Scan extends ViewIterator<Row> {
 
   next(): IteratorResult<Row, undefined> {
     const value = this.take(1)[0];
-    return value === undefined ? { done: true, value } : { done: false, value };
+    return value === undefined ? { done: true, value } : new Yielded(value);
   }
 
   /**
@@ -77,7 +88,7 @@ export class Scan extends ViewIterator<Row> {
   take(most: number, isUnread: boolean = false): Row[] {
     const { store, range, read } = this;
     const wanted = Math.min(most, range.limit - this.taken);
-    const rows: Row[] = [];
+    const rows = NO_ROWS.slice();
     this.access.check();
     if (wanted > 0 && this.revision !== store.revision) {
       this.locate();
