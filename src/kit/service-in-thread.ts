@@ -98,11 +98,10 @@ export default async function loadKitService(
   });
   const copies: ServiceThread = {
     runWithin: isFollowingDebugger() ? watchdog() : runWithin,
-    openCopy: (isBackground) =>
-      new ServiceCopy({ service: service(), archiveDir, clusterDir, isExpendable: true }, isBackground),
-    get hasRoomForCopy() {
-      return heap.hasRoomForCopy;
-    },
+    openCopy: (isBackground, start) =>
+      new ServiceCopy({ service: service(), archiveDir, clusterDir, isExpendable: true, start }, isBackground),
+    sharesPages: true,
+    lackOfMemory: heap.lackOfMemory,
     heap,
   };
   const kit: KitService = new KitService(found, ingressEndpoints, copies, {

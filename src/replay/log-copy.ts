@@ -45,8 +45,6 @@ export interface ReplayHooks {
   readonly onOutput: FragmentHandler;
   /** Receives each message to a client, with its session header. */
   readonly onReply: FragmentHandler;
-  /** The copy starts from this, instead of from a snapshot of the member. */
-  readonly from?: SavedService | undefined;
   /** Called where the log asks for a snapshot. */
   onSnapshot(logPosition: number): void;
 }
@@ -65,7 +63,7 @@ export class LogCopy {
   #whileWaiting = ignore;
 
   /**
-   * @param maxPosition the copy starts from the latest snapshot that is not after this position
+   * @param from a saved service, or a position. The copy then starts from the latest snapshot that is not after it.
    * @throws AeronError when the files are damaged, or the service does not start
    */
   constructor(
@@ -73,7 +71,7 @@ export class LogCopy {
     { archiveDir, clusterDir }: { readonly archiveDir: string; readonly clusterDir: string },
     service: GivenServiceOptions,
     report: ErrorHandler,
-    maxPosition = Infinity,
+    from: SavedService | number = Infinity,
     hooks?: ReplayHooks,
   ) {
     this.#platform = platform;
@@ -99,17 +97,18 @@ export class LogCopy {
       onSnapshot: hooks?.onSnapshot ?? ignore,
     });
     using member = new MemberFiles(platform, archiveDir, clusterDir);
+    const saved = typeof from === 'number' ? undefined : from;
     const snapshot = member
       .snapshotsOf(service.serviceId ?? 0)
-      .findLast(({ logPosition }) => logPosition <= maxPosition);
-    if (hooks?.from !== undefined) {
-      this.#replay.start(imageOf(hooks.from.messages), hooks.from.container);
+      .findLast(({ logPosition }) => typeof from === 'number' && logPosition <= from);
+    if (saved !== undefined) {
+      this.#replay.start(imageOf(saved.messages), saved.container);
     } else if (snapshot === undefined) {
       this.#replay.start(undefined, { logPosition: 0, leadershipTermId: NULL_VALUE, timestamp: 0n });
     } else {
       this.#read(member, snapshot.recordingId, (image) => this.#replay.start(image, snapshot));
     }
-    const position = (hooks?.from?.container ?? snapshot)?.logPosition ?? 0;
+    const position = (saved?.container ?? snapshot)?.logPosition ?? 0;
     this.#log = hooks
       ? new RecordedStream(member, member.logRecordingId, position, errorHandler)
       : new RecordedStream(member, member.logRecordingId, position, rethrowingErrorHandler, position);

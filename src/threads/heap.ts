@@ -2,6 +2,8 @@ import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { resourceLimits } from 'node:worker_threads';
+import { MIB } from '../agrona/internal.ts';
+import { releaseFreePages } from '../platform/native/internal.ts';
 import { BASE_LENGTH, findMemoryLimit } from './memory-limit.ts';
 
 /**
@@ -27,6 +29,9 @@ const known = { limit: 0, uses: 0 };
 export const heap = {
   /** The bytes in the pages of tables. A copy loads them, but does not encode them. */
   streamedLength: 0,
+  /** The bytes of the shared memory for those pages, and the part of it that is free. */
+  sharedLength: 0,
+  spareLength: 0,
   /**
    * The used share of the heap, or that of the machine or container if it is greater. It includes uncollected garbage. Byte
    * arrays are outside the heap, and count only for the latter.
@@ -37,7 +42,7 @@ export const heap = {
     youngLength = Math.max(youngLength, 1.5 * (newSpace?.space_size ?? 0));
     const { used_heap_size } = getHeapStatistics();
     // A snapshot needs a fraction of the heap, and the byte arrays once more: those of tables if calls change them meanwhile.
-    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * process.memoryUsage().arrayBuffers;
+    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * (process.memoryUsage().arrayBuffers - heap.spareLength);
     return Math.max(used_heap_size / heap.limit, needed / memoryLimit());
   },
   /** The size of the heap for long-lived objects, in bytes. */
@@ -45,12 +50,19 @@ export const heap = {
     return Math.min(flaggedLimit, getHeapStatistics().heap_size_limit - youngLength);
   },
   /**
-   * Whether the machine or the container has the memory for a copy of this heap, and for its encoded data. Otherwise, the system
-   * would kill the process.
+   * Returns undefined if the machine or the container has the memory for a copy of this heap, and for its encoded data. Otherwise,
+   * the system would kill the process, and the result has the numbers.
+   * @param sharesPages whether the copy loads no tables
    */
-  get hasRoomForCopy(): boolean {
+  lackOfMemory(sharesPages: boolean): string | undefined {
     const { heapUsed, arrayBuffers } = process.memoryUsage();
-    return availableMemory() > 2 * (heapUsed + arrayBuffers) - heap.streamedLength;
+    const { sharedLength, spareLength, streamedLength } = heap;
+    const spared = Math.max(streamedLength + 2 * spareLength, sharesPages ? 2 * sharedLength : 0);
+    const needed = 2 * (heapUsed + arrayBuffers) - spared;
+    const available = availableMemory();
+    return available > needed
+      ? undefined
+      : `it needs about ${Math.ceil(needed / MIB)} MiB, and ${Math.floor(Math.max(0, available) / MIB)} MiB are free`;
   },
   /** The number of bytes that this heap can still grow by, within its own limit and that of the machine or the container. */
   get room(): number {
@@ -65,6 +77,8 @@ export const heap = {
     // Byte arrays are freed in the background. The next collection waits for that.
     gc({ type: 'minor' });
   },
+  /** Returns the memory of collected byte arrays to the system. */
+  trim: releaseFreePages,
   /** Like `collect`, and returns the free pages to the system, which V8 keeps since Node.js 22. */
   shrink(): void {
     heap.collect();

@@ -532,6 +532,9 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       }
     } catch (error) {
       failure = error ?? new AeronError('INVALID_SNAPSHOT', 'the service threw nothing');
+      if (mayContinue) {
+        this.cluster.onCopiedStateEnd?.();
+      }
     }
     snapshotDuration.end(this.nanoTime());
     this.acks.send(logPosition, recordingId);
@@ -552,6 +555,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       return 0;
     }
     this.laterSnapshot = undefined;
+    this.cluster.onCopiedStateEnd?.();
     this.acks.sendLater(snapshot.logPosition, recordingId);
     return 1;
   }

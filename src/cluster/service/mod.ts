@@ -45,6 +45,7 @@ export type { Cluster } from './api/cluster.ts';
 export type { ClusteredService, NewLeadershipTerm } from './api/clustered-service.ts';
 export { type GivenServiceOptions, SERVICE_OPTIONS, type ServiceOptions } from './api/container-options.ts';
 export type { ServiceContext } from './api/service-options.ts';
+export { type ContainerState, containerStateOf, type ReplayStart } from './container-state.ts';
 export { continueDuringSnapshots } from './continue-during-snapshots.ts';
 export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
@@ -62,9 +63,7 @@ export { restWhen } from './rest-when.ts';
 export { queueReply, sendReply } from './send-reply.ts';
 export { ServiceContainerEngine } from './service-container-engine.ts';
 export {
-  type ContainerState,
   loadContainerState,
-  type ReplayStart,
   type ReplaySurroundings,
   ServiceReplay,
 } from './service-replay.ts';

@@ -14,6 +14,7 @@ import type { Cluster } from './api/cluster.ts';
 import type { ClusteredService } from './api/clustered-service.ts';
 import { type GivenServiceOptions, SERVICE_OPTIONS } from './api/container-options.ts';
 import { ConsensusModuleProxy } from './consensus-module/consensus-module-proxy.ts';
+import { type ContainerState, containerStateOf, type ReplayStart } from './container-state.ts';
 import { guardedService } from './guarded-service.ts';
 import { BoundedLogAdapter } from './log/bounded-log-adapter.ts';
 import { ServiceLogHandler } from './log/service-log-handler.ts';
@@ -37,19 +38,6 @@ export interface ReplaySurroundings {
   readonly errorHandler: ErrorHandler;
   /** Called at each position where the log has a snapshot. */
   readonly onSnapshot: (logPosition: number) => void;
-}
-
-/** The position of the log at which a service starts, with its term and its time. */
-export interface ReplayStart {
-  readonly logPosition: number;
-  readonly leadershipTermId: number;
-  readonly timestamp: bigint;
-}
-
-/** What the container of a service knows between two entries. */
-export interface ContainerState extends ReplayStart {
-  readonly timeUnit: ServiceCluster['timeUnit'];
-  readonly sessions: readonly (SessionParameters & { readonly isClosing: boolean })[];
 }
 
 /** Runs a service on a recorded log, without any other component. */
@@ -88,20 +76,7 @@ export class ServiceReplay {
   }
 
   get containerState(): ContainerState {
-    const { logPosition, time, timeUnit, sessionHeader, sessions } = this.#cluster;
-    return {
-      logPosition,
-      leadershipTermId: sessionHeader.leadershipTermId,
-      timestamp: time,
-      timeUnit,
-      sessions: sessions.list.map(({ id, responseStreamId, responseChannel, encodedPrincipal, isCloseRequested }) => ({
-        id,
-        responseStreamId,
-        responseChannel,
-        encodedPrincipal,
-        isClosing: isCloseRequested,
-      })),
-    };
+    return containerStateOf(this.#cluster);
   }
 
   /**

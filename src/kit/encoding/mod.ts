@@ -62,6 +62,7 @@ export {
   encodePairInto,
   encodeState,
 } from './encode.ts';
+export { encodeInSteps } from './encode-in-steps.ts';
 export { hashOf, hashOfBytes, hashOfFields, hashVersions } from './hash.ts';
 export { JsonText } from './json-writer.ts';
 export { keyDigest } from './key-digest.ts';

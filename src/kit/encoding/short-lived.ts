@@ -1,4 +1,5 @@
 const BLOCK_LENGTH = 32 * 1024;
+const WORD_LENGTH = 8;
 
 let block = new ArrayBuffer(0);
 let used = 0;
@@ -12,10 +13,12 @@ export function shortLivedCopy(source: Uint8Array, start: number, end: number): 
   if (length > BLOCK_LENGTH / 8) {
     return source.slice(start, end);
   }
-  if (used + length > block.byteLength) {
+  if (used + length + WORD_LENGTH > block.byteLength) {
     block = new ArrayBuffer(BLOCK_LENGTH);
     used = 0;
   }
+  // V8 reads shared memory byte by byte, unless the source and the target are aligned alike.
+  used += (start - used) & (WORD_LENGTH - 1);
   const copy = new Uint8Array(block, used, length);
   used += length;
   if (length > 32) {

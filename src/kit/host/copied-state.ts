@@ -1,12 +1,13 @@
 import { AeronError, messageOf, type Procedure } from '../../agrona/internal.ts';
 import type { CopiedState } from '../../cluster/service/mod.ts';
 import type { Page } from '../table/mod.ts';
+import type { EncodedState } from './captured-state.ts';
 import type { Proof } from './divergence/checks.ts';
-import type { Copy, CopyQuestion } from './leader/slow-queries.ts';
+import type { CopyQuestion } from './leader/slow-queries.ts';
 import type { DeployFailure } from './machine/releases.ts';
-import type { SnapshotHeader } from './machine/snapshot.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { PageQuestion } from './machine/topics.ts';
+import type { Copy } from './service-thread.ts';
 
 /** The question to a copy of a service for its whole state. */
 export const WHOLE_STATE = 'the whole state';
@@ -18,6 +19,8 @@ export const PROOF = 'the proof';
 interface TrialQuestion {
   /** The id of a deploy; undefined for the next definition. */
   readonly trialOf: number | undefined;
+  /** See `Switch.try`. */
+  readonly areRowsChecked?: true;
 }
 
 /** After a trial, asks the same copy to check further rows. It answers with a failure, or with whether it has finished. */
@@ -36,16 +39,6 @@ export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
       : Asked extends RowsQuestion
         ? DeployFailure | boolean
         : Uint8Array;
-
-/** The encoded state of a service, as in a snapshot. */
-export interface EncodedState {
-  readonly header: SnapshotHeader;
-  readonly bytes: Uint8Array;
-  /** The hash of the state. Members compare it. */
-  readonly hash: number;
-  /** The hash of what `bytes` say about tables. Their pages always come from the member itself. */
-  readonly tablesHash: number;
-}
 
 /**
  * Asks a copy for an answer at a log position. Returns undefined if it takes too long, not counting the time to get there.

@@ -14,8 +14,11 @@ import {
 import { guarded, inTimeZone, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
+import { borrowPages } from '../table/mod.ts';
+import { checkedState } from './captured-state.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
 import { type AnswerTo, type CopyRequest, PROOF, WHOLE_STATE } from './copied-state.ts';
+import { Copies } from './copies.ts';
 import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
 import { GracefulStop } from './graceful-stop.ts';
@@ -24,7 +27,6 @@ import { Expiry } from './leader/expiry.ts';
 import { Leader } from './leader/leader.ts';
 import { withoutRepetitions } from './leader/paused-queries.ts';
 import type { RunWithin } from './leader/query-limit.ts';
-import type { ServiceThread } from './leader/slow-queries.ts';
 import { callerInCopy } from './machine/access.ts';
 import type { CallObserver } from './machine/call-observer.ts';
 import { CallRemarks } from './machine/call-remarks.ts';
@@ -35,8 +37,10 @@ import { readSkippedCalls } from './machine/skipped-calls.ts';
 import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 import { readSnapshot } from './machine/snapshot-stream.ts';
 import { guardedPage } from './machine/topic-access.ts';
+import { PageKeeper } from './page-keeper.ts';
 import { Role, type RoleOptions } from './roles.ts';
-import { checkedState, Snapshots } from './snapshots.ts';
+import type { ServiceThread, SharedState } from './service-thread.ts';
+import { Snapshots } from './snapshots.ts';
 import { Statistics } from './statistics/statistics.ts';
 import type { StopSignal } from './stop-signal.ts';
 import { Coordinator } from './switch/coordinator.ts';
@@ -90,6 +94,9 @@ export class KitService implements ClusteredService {
   #coordinator!: Coordinator;
   #checks!: Checks;
   #snapshots!: Snapshots;
+  #pages!: PageKeeper;
+  #copies: Copies | undefined;
+  #shared: SharedState | undefined;
   #expiry: Expiry | undefined;
   #stop: GracefulStop | undefined;
   #statistics: Statistics | undefined;
@@ -120,7 +127,8 @@ export class KitService implements ClusteredService {
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
         this.#expiry?.poll(nowNs);
-        return workCount + trialWork + this.#leader.poll(nowNs);
+        const pageWork = unguarded(this.#pollPages);
+        return workCount + trialWork + pageWork + this.#leader.poll(nowNs);
       };
     }
   }
@@ -146,6 +154,11 @@ export class KitService implements ClusteredService {
     return encodeSnapshot(this.core);
   }
 
+  /** In a copy: replaces the snapshot of `onStart`. */
+  startFrom(state: SharedState): void {
+    this.#shared = state;
+  }
+
   onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
     this.#assemble(cluster);
     if (this.#options.isReporting) {
@@ -155,8 +168,14 @@ export class KitService implements ClusteredService {
       this.upgrade.startEmpty();
       return;
     }
-    const { header, bytes, pages } = readSnapshot(snapshotImage, cluster.idleStrategy);
+    const shared = this.#shared;
+    const { header, bytes, pages } = shared
+      ? { ...shared, pages: borrowPages(shared.pages) }
+      : readSnapshot(snapshotImage, cluster.idleStrategy, this.#pages.arena);
     this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease), pages);
+    if (shared?.started !== undefined) {
+      this.core.continueEntry(shared.started);
+    }
     this.#noteFormat();
     this.#coordinator.warnOfUnusedProgram();
     // In the pause of a switch, the cluster timer may have expired: it is set again at its end.
@@ -274,10 +293,10 @@ export class KitService implements ClusteredService {
       return this.#checks.proof;
     }
     if (asked === WHOLE_STATE) {
-      return checkedState(this.core, this.replicated);
+      return checkedState(this.core);
     }
     if ('trialOf' in asked) {
-      return guarded('migrate', () => this.upgrade.try(asked.trialOf))();
+      return guarded('migrate', () => this.upgrade.try(asked.trialOf, asked.areRowsChecked))();
     }
     if ('pagesToCheck' in asked) {
       return this.upgrade.checkRows(asked.pagesToCheck);
@@ -322,7 +341,11 @@ export class KitService implements ClusteredService {
     };
     const mayStay = this.#role.name === 'viewer';
     this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore });
-    const parts = { program, cluster, members, report, role: this.#role, upgrade: this.upgrade, thread: this.#thread };
+    const [thread, upgrade] = [this.#thread, this.upgrade];
+    const pages = new PageKeeper(upgrade, thread?.sharesPages ? thread.heap : undefined);
+    const copies = thread && new Copies({ cluster, upgrade }, thread, pages);
+    [this.#pages, this.#copies] = [pages, copies];
+    const parts = { program, cluster, members, report, role: this.#role, upgrade, thread, copies, pages };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     if (this.#options.pauseCount !== undefined) {
       const { egress } = this.#leader;
@@ -473,6 +496,8 @@ export class KitService implements ClusteredService {
       this.#checks.watch?.divergence,
     );
   }
+
+  readonly #pollPages = (): number => this.#copies?.poll() || this.#pages.poll();
 
   #closeCopies(): void {
     this.#coordinator.endTrial();

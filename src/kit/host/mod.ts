@@ -9,6 +9,8 @@
  *       divergence/   digests: compared between members, and verified in replays, copies and standbys
  *       leader/       results, subscribers, slow and live queries, memory
  *       statistics/   counts calls for the console and the metrics
+ *       Copies        start from the present state, or from a snapshot
+ *       PageKeeper    keeps the pages of tables where copies can read them
  *       Snapshots     taken by the member or by a copy
  *       GracefulStop  the last snapshot before a stop
  */
@@ -25,7 +27,7 @@ export { copyDiffers } from './divergence/verifier.ts';
 export { type HostOptions, KitService } from './kit-service.ts';
 export { identityIn } from './leader/identity.ts';
 export { inputKey, RepeatedTimeouts } from './leader/overruns.ts';
-export type { Copy, CopyMessage, CopyQuestion, ServiceThread } from './leader/slow-queries.ts';
+export type { CopyQuestion } from './leader/slow-queries.ts';
 export { Watches } from './leader/watches.ts';
 export { mayActAs, STANDBY_PRINCIPAL } from './machine/access.ts';
 export type { Answers, Sender } from './machine/answers.ts';
@@ -64,6 +66,7 @@ export { guardedPage } from './machine/topic-access.ts';
 export type { PageQuestion, TopicPage } from './machine/topics.ts';
 export { type InterruptedCall, isHandlerTitle, RunningCall, readInterruptedCall } from './running-call.ts';
 export { hashOfModule, readServiceNote, writeServiceNote } from './service-note.ts';
+export type { Copy, CopyMessage, CopyStart, ServiceThread } from './service-thread.ts';
 export { handlersOf } from './statistics/handlers-of.ts';
 export { StopPhase, type StopSignal } from './stop-signal.ts';
 export { switchEventOf } from './switch/entries.ts';

@@ -1,9 +1,11 @@
 import type { AeronError } from '../../agrona/internal.ts';
 import type { Cluster } from '../../cluster/service/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
+import type { Copies } from './copies.ts';
 import type { KnownMembers } from './divergence/known-members.ts';
-import type { ServiceThread } from './leader/slow-queries.ts';
+import type { PageKeeper } from './page-keeper.ts';
 import type { Role } from './roles.ts';
+import type { ServiceThread } from './service-thread.ts';
 import type { Switch } from './switch/switch.ts';
 
 /** What the parts of a `KitService` share. */
@@ -15,5 +17,8 @@ export interface HostParts {
   readonly upgrade: Switch;
   readonly members: KnownMembers;
   readonly thread: ServiceThread | undefined;
+  /** Set if `thread` is. */
+  readonly copies: Copies | undefined;
+  readonly pages: PageKeeper;
   readonly report: (error: AeronError) => void;
 }

@@ -1,26 +1,19 @@
-import { AeronError, AtomicCounter, block, messageOf, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, AtomicCounter, block, SECOND_NS } from '../../agrona/internal.ts';
 import type { ExclusivePublication } from '../../client/internal.ts';
 import { ClusterControlToggle, findClusterCounter } from '../../cluster/protocol/mod.ts';
 import { ClusterRole, type CopiedState, continueDuringSnapshots } from '../../cluster/service/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
-import { checkEncoded, hashOf } from '../encoding/mod.ts';
-import { describeTables, holdPages, lengthOfTables, type Page } from '../table/mod.ts';
-import { copiedState, type EncodedState } from './copied-state.ts';
+import { hashOf } from '../encoding/mod.ts';
+import { describeTables, type Page } from '../table/mod.ts';
+import { type CapturedState, captureState, type EncodedState, isCheapToCapture } from './captured-state.ts';
+import { copiedState } from './copied-state.ts';
 import type { Checks } from './divergence/checks.ts';
-import type { Copy } from './leader/slow-queries.ts';
-import type { ServiceCore } from './machine/service-core.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
+import type { HeldPages } from './page-keeper.ts';
 import type { HostParts } from './parts.ts';
+import type { Copy } from './service-thread.ts';
 import type { Statistics } from './statistics/statistics.ts';
 
-/**
- * The data besides tables that a member encodes itself while calls wait, at about 30 ms per MiB. A copy would load all tables
- * again, so large ones justify a longer pause.
- */
-const MAX_OWN_LENGTH = 512 * 1024;
-const MAX_OWN_SHARE = 1 / 256;
-/** Packed keys are only copied, which costs this share of encoding. */
-const PACKED_COST = 1 / 32;
 /** A copy and a restarted member run all handlers since the last snapshot again. On a busy day, that can take hours. */
 const LONG_REPLAY_NS = 3 * SECOND_NS;
 
@@ -43,25 +36,27 @@ export class Snapshots {
   #canCopy = true;
   /** Whether the snapshot of a copy that differed still has to be replaced. */
   #mustRepeat = false;
+  /** The pages of the snapshot that is being taken in the background. */
+  #held: HeldPages | undefined;
 
   constructor(parts: HostParts, checks: Checks, encode: () => EncodedState, statistics: Statistics | undefined) {
     this.#p = parts;
     this.#statistics = statistics;
     this.#checks = checks;
     this.#encode = encode;
-    continueDuringSnapshots(parts.cluster, () => this.#copy());
+    continueDuringSnapshots(
+      parts.cluster,
+      () => this.#copy(),
+      () => this.#releasePages(),
+    );
   }
 
   /** Whether a snapshot would save a long replay, and this member can take it without a noticeable pause. */
   get isCheaperThanReplay(): boolean {
-    return (this.#statistics?.replayableNs ?? 0) - this.#coveredNs >= LONG_REPLAY_NS && this.#isSmall;
-  }
-
-  get #isSmall(): boolean {
-    const { state, dataLength, keys } = this.#p.upgrade.core;
-    const tablesLength = lengthOfTables(state.tables);
-    const ownLength = dataLength - tablesLength - (1 - PACKED_COST) * keys.packed.length;
-    return ownLength <= Math.max(MAX_OWN_LENGTH, MAX_OWN_SHARE * tablesLength);
+    return (
+      (this.#statistics?.replayableNs ?? 0) - this.#coveredNs >= LONG_REPLAY_NS &&
+      isCheapToCapture(this.#p.upgrade.core)
+    );
   }
 
   /** Asks the consensus module of this member for a snapshot, as `cluster-tool` does. Returns false unless it leads and is free. */
@@ -82,7 +77,12 @@ export class Snapshots {
     this.#begin();
     const state = this.#encode();
     this.#onTaken(logPosition, state);
-    block(writeSnapshot(state.header, state.bytes, publication, this.#holdPages()), idleStrategy);
+    const held = this.#p.pages.hold();
+    try {
+      block(writeSnapshot(state.header, state.bytes, publication, held.pages), idleStrategy);
+    } finally {
+      held.release();
+    }
   }
 
   /** Returns undefined if the member has to take the snapshot itself. */
@@ -97,10 +97,15 @@ export class Snapshots {
     // A copy could not prove that its migration had the same result.
     const isFreshlyMigrated = upgrade.isOrigin && upgrade.phase !== 'new';
     const { state } = upgrade.core;
-    const hasCopy = this.#canCopy && !this.isUrgent && !isFreshlyMigrated && thread?.hasRoomForCopy === true;
-    if (this.isCheaperThanReplay || (state.tables.size > 0 && (this.#isSmall || !hasCopy))) {
+    const hasCopy =
+      this.#canCopy &&
+      !this.isUrgent &&
+      !isFreshlyMigrated &&
+      thread !== undefined &&
+      thread.lackOfMemory(false) === undefined;
+    if (this.isCheaperThanReplay || (state.tables.size > 0 && (isCheapToCapture(upgrade.core) || !hasCopy))) {
       this.#begin();
-      return this.#byItself(cluster.logPosition, this.#encode(), this.#holdPages());
+      return this.#byItself(cluster.logPosition, captureState(upgrade.core), this.#holdPages());
     }
     if (!hasCopy) {
       return undefined;
@@ -115,13 +120,20 @@ export class Snapshots {
   }
 
   #holdPages(): Page[] {
-    return holdPages(this.#p.upgrade.core.state.tables.values());
+    this.#held = this.#p.pages.hold();
+    return this.#held.pages;
   }
 
-  *#byItself(position: number, state: EncodedState, pages: Page[]): CopiedState {
+  #releasePages(): void {
+    this.#held?.release();
+    this.#held = undefined;
+  }
+
+  *#byItself(position: number, state: CapturedState, pages: Page[]): CopiedState {
     this.#onTaken(position, state);
     yield;
-    return (publication, check) => writeSnapshot(state.header, state.bytes, publication, pages, check);
+    const bytes = yield* state.bytes;
+    return (publication, check) => writeSnapshot(state.header, bytes, publication, pages, check);
   }
 
   *#byCopy(copy: Copy, position: number, tablesHash: number, pages: Page[]): CopiedState {
@@ -152,7 +164,7 @@ export class Snapshots {
     return (publication, check) => writeSnapshot(header, bytes, publication, pages, check);
   }
 
-  #onTaken(position: number, { header, hash }: EncodedState): void {
+  #onTaken(position: number, { header, hash }: Pick<EncodedState, 'header' | 'hash'>): void {
     const { service, releases } = this.#p.upgrade.core;
     this.isDue &&= header.serviceVersion !== service.version || position < (releases.active?.position ?? 0);
     this.#checks.onSnapshot(position, hash);
@@ -171,6 +183,7 @@ export class Snapshots {
     this.#checkDoubt();
     this.begunAt = this.#p.cluster.logPosition;
     this.#coveredNs = this.#statistics?.replayableNs ?? 0;
+    this.#p.copies?.onSnapshot();
     this.onBegin?.();
   }
 
@@ -182,20 +195,4 @@ export class Snapshots {
       );
     }
   }
-}
-
-/** Checks that a snapshot can be loaded, before the cluster depends on it. An error thrown here only makes the snapshot fail. */
-export function checkedState({ service, format, state }: ServiceCore, bytes: Uint8Array): EncodedState {
-  try {
-    checkEncoded(bytes);
-  } catch (cause) {
-    throw new AeronError(
-      'INVALID_SNAPSHOT',
-      `service '${service.name}' takes no snapshot, because it could not be loaded again; the previous one remains valid. Please report this, ` +
-        `with the output of \`aeron verify-determinism\`: ${messageOf(cause)}`,
-      { cause },
-    );
-  }
-  const header = { format, service: service.name, serviceVersion: service.version };
-  return { header, bytes, hash: hashOf(state.raw, 0) >>> 0, tablesHash: hashOf(describeTables(state.tables), 0) };
 }

@@ -58,6 +58,10 @@ export class TrackedState<S> {
     this.#transaction.onRowChange = listener;
   }
 
+  get isInTransaction(): boolean {
+    return this.#isOpen;
+  }
+
   get tableLimits(): Transaction['tableLimits'] {
     return this.#transaction.tableLimits;
   }

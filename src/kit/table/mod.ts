@@ -8,6 +8,7 @@
  *     store.ts             rows and their indexes, with change.ts, row-codec.ts and keys.ts
  *     row-schema.ts        validation, with zod-shortcut.ts, zod-tests.ts and same-schema.ts
  *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
+ *     page-arena.ts        pages in memory that other threads can read
  *     differences.ts       the rows in which two tables differ
  *     state-tables.ts      copying, storing and redefining the tables of a state
  *
@@ -18,6 +19,7 @@ export { declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { END } from './keys.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
+export { borrowPages, PageArena, type SharedPages, sharePages } from './page-arena.ts';
 export type { Span } from './range.ts';
 export type { Row } from './row-codec.ts';
 export { checkStoredRow } from './row-schema.ts';

@@ -22,22 +22,43 @@ const SLOT = 2;
 const LONG = 255;
 /** A search moves away from a wrong guess in growing steps, until they have this number of slots. It then bisects. */
 const FAR = 16;
+/** From this length on, entries in shared memory move faster by way of `unshared`. */
+const LONG_MOVE = 768;
 
 /** A key in the encoding of `keys.ts`: one character for each byte. */
 export type Key = string;
 
+/** A part of a `PageArena`: shared memory with slots of one length. */
+export interface Chunk {
+  readonly buffer: SharedArrayBuffer;
+  readonly slotLength: number;
+  readonly pages: Array<Page | undefined>;
+  readonly freeSlots: number[];
+  /** Whether it takes no further pages, so that it can be given up. */
+  isDraining: boolean;
+}
+
 export class Page {
-  readonly bytes: Uint8Array;
+  /** The bytes of all pages that trees of this thread have created or copied. */
+  static createdLength: number = 0;
+  bytes: Uint8Array;
+  /** Undefined outside an arena. */
+  readonly chunk: Chunk | undefined;
+  /** The last sweep of its arena that found it in use. */
+  sweepNumber: number = 0;
   /** The number of trees and snapshots that hold this page. It may be changed only while there is one. */
   holders: number = 1;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, chunk?: Chunk) {
     this.bytes = bytes;
+    this.chunk = chunk;
   }
 
   /** Returns an empty page that has room for an entry of this length. */
   static create(entryLength: number = 0): Page {
-    return new Page(new Uint8Array(Math.max(PAGE_LENGTH, HEADER + entryLength)));
+    const length = Math.max(PAGE_LENGTH, HEADER + entryLength);
+    Page.createdLength += length;
+    return new Page(new Uint8Array(length));
   }
 
   /**
@@ -68,6 +89,16 @@ export class Page {
       throw new AeronError('MALFORMED_DATA', `a page of ${bytes.length} bytes does not hold ${count} sorted entries`);
     }
     return page;
+  }
+
+  copy(): Page {
+    Page.createdLength += this.bytes.length;
+    return new Page(this.bytes.slice());
+  }
+
+  /** Makes any further use throw, instead of reading another page. */
+  invalidate(): void {
+    this.bytes = undefined as never;
   }
 
   get count(): number {
@@ -182,10 +213,17 @@ export class Page {
     const offset = this.offsetOf(slot);
     const length = this.valueEnd(slot) - offset;
     const slotsEnd = HEADER + SLOT * count;
-    bytes.copyWithin(top + length, top, offset).fill(0, top, top + length);
-    bytes.copyWithin(HEADER + SLOT * slot, HEADER + SLOT * (slot + 1), slotsEnd + SLOT);
-    for (let at = HEADER; at < slotsEnd; at += SLOT) {
-      const other = bytes[at]! | (bytes[at + 1]! << 8);
+    if (this.chunk !== undefined && offset - top >= LONG_MOVE) {
+      // V8 moves shared memory byte by byte, unless the source and the target are aligned alike.
+      unshared.set(bytes.subarray(top, offset), top);
+      bytes.set(unshared.copyWithin(top + length, top, offset).subarray(top + length, offset + length), top + length);
+    } else {
+      bytes.copyWithin(top + length, top, offset);
+    }
+    bytes.fill(0, top, top + length);
+    for (let at = HEADER, gap = HEADER + SLOT * slot; at < slotsEnd; at += SLOT) {
+      const from = at < gap ? at : at + SLOT;
+      const other = bytes[from]! | (bytes[from + 1]! << 8);
       const moved = other + (length & ((other - offset) >> 31));
       bytes[at] = moved;
       bytes[at + 1] = moved >> 8;
@@ -240,6 +278,7 @@ export function entryLength(key: Key, value: Uint8Array): number {
 
 /** Marks the offsets at which `load` has found an entry. */
 const starts = new Uint8Array(PAGE_LENGTH);
+const unshared = new Uint8Array(PAGE_LENGTH);
 /** An array for the characters of each common key length. */
 const CODES: number[][] = Array.from({ length: 64 }, (_, length) => Array.from({ length }, () => 0));
 

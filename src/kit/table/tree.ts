@@ -93,6 +93,28 @@ export class Tree {
     }
   }
 
+  /** Returns the present pages, in several lists. It is much faster than `hold`, and does not keep them unchanged. */
+  listPages(): Page[][] {
+    return this.groups.map(({ pages }) => pages.slice());
+  }
+
+  /**
+   * Replaces the pages of a group by equal ones. Returns false if there is no such group. No handler may be running.
+   * @param replace returns the page itself, or one that nothing else holds
+   */
+  replacePages(groupIndex: number, replace: (page: Page) => Page): boolean {
+    const { pages = [], counts = [] } = this.groups[groupIndex] ?? {};
+    this.found = undefined;
+    for (let i = 0; i < pages.length; i++) {
+      const page = pages[i]!;
+      pages[i] = counts[i]! > 0 ? replace(page) : page;
+      if (pages[i] !== page) {
+        page.holders--;
+      }
+    }
+    return groupIndex < this.groups.length;
+  }
+
   /** Returns a copy that shares the pages until either tree changes them. */
   copy(): Tree {
     const copy = new Tree();
@@ -271,7 +293,7 @@ export class Tree {
 function writable({ pages }: Group, index: number): Page {
   const page = pages[index]!;
   if (page.holders > 1) {
-    pages[index] = new Page(page.bytes.slice());
+    pages[index] = page.copy();
     page.holders--;
   }
   return pages[index]!;

@@ -1,12 +1,13 @@
 import { AeronError, MILLISECOND_NS } from '../../agrona/internal.ts';
 import type { Cluster } from '../../cluster/service/mod.ts';
-import { LogCopy, reasonOf } from '../../replay/mod.ts';
+import { LogCopy, reasonOf, type SavedService } from '../../replay/mod.ts';
 import type { Draw } from '../../simulation/internal.ts';
 import type { AnyService } from '../definition/mod.ts';
 import {
   type Copy,
   type CopyMessage,
   type CopyRequest,
+  type CopyStart,
   KitService,
   type ServiceThread,
   WHOLE_STATE,
@@ -30,7 +31,6 @@ interface Asked {
  */
 export class SimulatedThread implements ServiceThread {
   readonly heap: ServiceThread['heap'] = { share: 0, collect() {} };
-  readonly hasRoomForCopy = true;
   readonly #draw: Draw;
   readonly #nowNs: () => number;
   readonly #service: () => Original;
@@ -51,14 +51,20 @@ export class SimulatedThread implements ServiceThread {
     return this.#onDisk === undefined;
   }
 
+  get sharesPages(): boolean {
+    return this.#onDisk !== undefined;
+  }
+
+  lackOfMemory(): undefined {}
+
   runWithin(_limitMs: number, task: () => void): boolean {
     task();
     return !this.#draw.chance(SLOW);
   }
 
-  openCopy(): Copy {
+  openCopy(_isBackground?: boolean, start?: CopyStart): Copy {
     let asked: Asked[] = [];
-    const replayed = this.#onDisk && new ReplayedCopy(this.#onDisk(), this.#service().cluster!);
+    const replayed = this.#onDisk && new ReplayedCopy(this.#onDisk(), this.#service().cluster!, start);
     return {
       position: 0,
       ask: ({ position, question }) => {
@@ -108,11 +114,16 @@ export class SimulatedThread implements ServiceThread {
 class ReplayedCopy {
   readonly #service: KitService;
   readonly #member: Cluster;
+  readonly #saved: SavedService | undefined;
   #log: LogCopy | undefined;
 
-  constructor(definition: AnyService, member: Cluster) {
+  constructor(definition: AnyService, member: Cluster, start: CopyStart | undefined) {
     this.#service = new KitService(definition, [], undefined, { role: 'copy' });
     this.#member = member;
+    this.#saved = start && { container: start.container, messages: [] };
+    if (start !== undefined) {
+      this.#service.startFrom(start.state);
+    }
   }
 
   answer(request: CopyRequest, position: number): unknown {
@@ -120,7 +131,7 @@ class ReplayedCopy {
     const { clusterDir, appVersion } = context;
     const directories = { clusterDir, archiveDir: clusterDir.slice(0, clusterDir.lastIndexOf('/') + 1) };
     const options = { clusteredService: this.#service, clusterDir, appVersion };
-    this.#log ??= new LogCopy(aeron.context.platform, directories, options, () => {}, position);
+    this.#log ??= new LogCopy(aeron.context.platform, directories, options, () => {}, this.#saved ?? position);
     this.#log.follow(position);
     return this.#service.answer(request);
   }

@@ -172,8 +172,7 @@ function replay(
     copy.writeState(digest.onMessage);
     return digest;
   };
-  const copy: LogCopy = new LogCopy(platform, member, service, onError, startPosition, {
-    from,
+  const copy: LogCopy = new LogCopy(platform, member, service, onError, from ?? startPosition, {
     onFrame(content) {
       input = content && AtomicBuffer.copyOf(content);
       input && timers.onEntry(input);

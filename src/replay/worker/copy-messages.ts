@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { AeronError } from '../../agrona/internal.ts';
+import type { ContainerState } from '../../cluster/service/mod.ts';
 import type { CrossingError, ServiceModule } from '../../threads/mod.ts';
 
 /** The member whose service is copied. It may be running. */
@@ -10,6 +11,8 @@ export interface CopiedMember {
   readonly clusterDir: string;
   /** Whether the member can serve without the copy, which is then ended before the process runs out of memory. */
   readonly isExpendable?: boolean;
+  /** Replaces the latest snapshot. `state` is for `AnsweringService.startFrom`. */
+  readonly start?: { readonly container: ContainerState; readonly state: unknown } | undefined;
 }
 
 /** The data that the thread of a copy receives when it starts. */

@@ -20,6 +20,9 @@ import {
   type ToSupervisor,
 } from './copy-messages.ts';
 
+/** A scan of a table would let the young generation grow to as much as 192 MB, which is more than all else that a copy of shared pages needs. */
+const SMALL_HEAP = { maxYoungGenerationSizeMb: 24 };
+
 const { port, hasEnded } = workerData as SupervisorData;
 const copies = new Map<number, { readonly thread: Thread; readonly words: Int32Array }>();
 
@@ -40,7 +43,12 @@ port.on('message', (request: ToSupervisor) => {
 
 function open(id: number, data: ToCopy): void {
   const words = new Int32Array(data.control);
-  const thread = new Thread(threadFile('copy-thread.js', import.meta.url), { workerData: data, name: 'copy' });
+  const resourceLimits = data.member.start && SMALL_HEAP;
+  const thread = new Thread(threadFile('copy-thread.js', import.meta.url), {
+    workerData: data,
+    name: 'copy',
+    resourceLimits,
+  });
   copies.set(id, { thread, words });
   const relay = (message: FromCopy<CrossingError>): void => {
     if (copies.has(id)) {

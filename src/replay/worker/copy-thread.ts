@@ -43,6 +43,11 @@ async function answerQuestions(): Promise<void> {
     const service = await loadService(member.service);
     /** The errors of the present answer. Undefined between two answers: the member itself reports errors from applying the log. */
     let errors: CrossingError[] | undefined;
+    const answering = service.clusteredService as AnsweringService;
+    const saved = member.start && { container: member.start.container, messages: [] };
+    if (member.start !== undefined) {
+      answering.startFrom!(member.start.state);
+    }
     let copy: LogCopy | undefined;
     let received = 0;
     for (;;) {
@@ -53,7 +58,13 @@ async function answerQuestions(): Promise<void> {
       const asked = receiveMessageOnPort(port)?.message as Question | undefined;
       const position = asked?.position ?? committed;
       if (asked !== undefined || (position > 0 && !isQuestionPending)) {
-        copy ??= new LogCopy(platform, member, service, (error) => errors?.push(describeError(error)), position);
+        copy ??= new LogCopy(
+          platform,
+          member,
+          service,
+          (error) => errors?.push(describeError(error)),
+          saved ?? position,
+        );
         copy.follow(position);
       }
       if (asked === undefined) {
@@ -62,7 +73,6 @@ async function answerQuestions(): Promise<void> {
       }
       received = (received + 1) | 0;
       errors = [];
-      const answering = service.clusteredService as AnsweringService;
       const isQuery = answering.isQuery?.(asked.question) === true;
       if (isQuery) {
         keepLoopsInterruptible();

@@ -17,6 +17,8 @@ import { CopySupervisor } from './copy-supervisor.ts';
  */
 export interface AnsweringService extends ClusteredService {
   answer(question: unknown): unknown;
+  /** Called before `onStart`, whose snapshot is then empty. */
+  startFrom?(state: unknown): void;
   /** Whether a question runs code on a user's input. The copy is ended if it then fills the memory. */
   isQuery?(question: unknown): boolean;
 }

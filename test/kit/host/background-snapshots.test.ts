@@ -123,9 +123,7 @@ class Members {
     const thread: ServiceThread = {
       heap: { share: 0, collect() {} },
       runWithin: () => assert.fail('there is no query'),
-      get hasRoomForCopy() {
-        return members.hasRoom;
-      },
+      lackOfMemory: () => (members.hasRoom ? undefined : 'none is free'),
       openCopy: () => {
         this.opened++;
         let message: CopyMessage | undefined;

@@ -40,7 +40,7 @@ export class PlayedCopy implements Copy {
 }
 
 export class PlayedThread implements ServiceThread {
-  readonly hasRoomForCopy = true;
+  lackOfMemory = (): string | undefined => undefined;
   readonly heap = { share: 0, collect() {} };
   readonly copies: PlayedCopy[] = [];
   /** The time limits of the queries that were watched, in milliseconds. */

@@ -38,7 +38,7 @@ class Members {
             task();
             return true;
           },
-          hasRoomForCopy: false,
+          lackOfMemory: () => 'none is free',
           openCopy: () => assert.fail('no query takes long'),
           heap: {
             get share() {

@@ -3,13 +3,9 @@ import { describe, it } from 'node:test';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { decode } from '../../../src/kit/encoding/mod.ts';
 import { QueryLimit } from '../../../src/kit/host/leader/query-limit.ts';
-import {
-  type Copy,
-  type CopyMessage,
-  type CopyQuestion,
-  SlowQueries,
-} from '../../../src/kit/host/leader/slow-queries.ts';
+import { type CopyQuestion, SlowQueries } from '../../../src/kit/host/leader/slow-queries.ts';
 import type { Question } from '../../../src/kit/host/machine/answers.ts';
+import type { Copy, CopyMessage } from '../../../src/kit/host/mod.ts';
 import { resultOf } from '../../../src/kit/host/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { AeronError } from '../../../src/platform/mod.ts';
@@ -30,6 +26,8 @@ class Threads {
   queryMs = 0;
   /** The number of next runs during which the thread is descheduled. */
   stalls = 0;
+  lackOfMemory: string | undefined;
+  readonly origins: Array<{ isOutdated: boolean; isReleased: boolean }> = [];
   readonly copies: Array<{ readonly asked: number[]; readonly messages: CopyMessage[]; isClosed: boolean }> = [];
   readonly sent: Array<[sessionId: number, sequence: number, outcome: unknown]> = [];
   readonly errors: string[] = [];
@@ -41,7 +39,6 @@ class Threads {
       task();
       return true;
     },
-    hasRoomForCopy: true,
     openCopy: (): Copy => {
       const copy = { asked: [] as number[], messages: [] as CopyMessage[], isClosed: false };
       this.copies.push(copy);
@@ -61,6 +58,7 @@ class Threads {
   readonly queries = new SlowQueries(
     service,
     this.thread,
+    { choose: () => this.lackOfMemory ?? this.newOrigin() },
     this.clock,
     (error) => this.errors.push((error as { code: string }).code),
     (sessionId, { sequence }, outcome) => this.sent.push([sessionId, sequence, decode(outcome)]),
@@ -70,6 +68,19 @@ class Threads {
       () => service.limits.queryTimeoutMs,
     ),
   );
+
+  newOrigin() {
+    const origin = {
+      isOutdated: false,
+      isReleased: false,
+      open: () => this.thread.openCopy(),
+      release() {
+        origin.isReleased = true;
+      },
+    };
+    this.origins.push(origin);
+    return origin;
+  }
 
   ask(sequence: number, sessionId = 1): boolean {
     const question: Question = { name: 'list', input: undefined, caller: CALLER, sequence };
@@ -162,11 +173,53 @@ describe('queries of a service', () => {
 
   it('start no copy without memory: they run for up to 250 ms, and are then refused', () => {
     const threads = Object.assign(new Threads(), { queryMs: 250 });
-    threads.thread.hasRoomForCopy = false;
+    threads.lackOfMemory = 'it needs about 900 MiB, and 700 MiB are free';
     assert(threads.ask(1));
     threads.queryMs++;
     assert.deepEqual([threads.ask(2), threads.copies, threads.errors], [false, [], ['MEMORY_FULL']]);
     assert.match(threads.sent.join(), /^1,2,2,MEMORY_FULL,query 'list'/);
+  });
+
+  it('get a new origin when theirs is outdated, whose copy starts after the earlier ones are answered', () => {
+    const threads = Object.assign(new Threads(), { queryMs: 3000 });
+    const seen = () => [threads.copies.map(({ asked }) => asked), threads.origins.map(({ isReleased }) => isReleased)];
+    threads.ask(1);
+    threads.origins[0]!.isOutdated = true;
+    threads.ask(2);
+    threads.ask(3);
+    assert.deepEqual(seen(), [[[1]], [false, false]]);
+    threads.hear(BEGINS, answered(3000));
+    assert.deepEqual(seen(), [
+      [[1], [2, 3]],
+      [true, false],
+    ]);
+    threads.hear(BEGINS, answered(3000), BEGINS, answered(3000));
+    assert.deepEqual([threads.sent.length, threads.queries.isAtRest], [3, false]);
+    threads.origins[1]!.isOutdated = true;
+    threads.hear();
+    assert.deepEqual(
+      [threads.origins[1]!.isReleased, threads.copies[1]!.isClosed, threads.queries.isAtRest],
+      [true, true, true],
+    );
+  });
+
+  it('keep an outdated origin if there is no memory for another, also after a timeout', () => {
+    const threads = Object.assign(new Threads(), { queryMs: 3000 });
+    threads.ask(1);
+    threads.origins[0]!.isOutdated = true;
+    threads.lackOfMemory = 'none is free';
+    threads.ask(2);
+    threads.hear(BEGINS);
+    threads.nowNs += 6 * SECOND_NS;
+    threads.hear();
+    assert.deepEqual(
+      threads.copies.map(({ asked }) => asked),
+      [[1, 2], [2]],
+    );
+    assert.deepEqual(
+      threads.origins.map(({ isReleased }) => isReleased),
+      [false],
+    );
   });
 
   it('run in the member once a copy has differed from it', () => {

@@ -48,7 +48,7 @@ class SlowService extends KitService {
     super(
       service,
       ingressEndpoints,
-      { runWithin: () => false, openCopy: () => copy, hasRoomForCopy: true, heap },
+      { runWithin: () => false, openCopy: () => copy, lackOfMemory: () => undefined, heap },
       { isReporting: true },
     );
   }

@@ -15,6 +15,7 @@ async function operate(cluster: Site, size: number) {
   return {
     ...cluster,
     change,
+    deploy,
     rollback,
     fill,
     run: (...call: unknown[]) => callerOf(client).call('run', call),
@@ -111,6 +112,32 @@ describe('A deploy with tables', () => {
         await assert.rejects(run('orders.update', 0, { qty: -1 }), { code: 'INVALID_ROW' });
       }));
   }
+
+  it('scans the rows in its dry run only, and still finds one that was written since', () =>
+    play(5000, async ({ services, deploy, refuse, run }) => {
+      const edit = { refuses: 'row.qty < 0' };
+      const { upgrade } = services[0]!;
+      const checkRows = upgrade.checkRows.bind(upgrade);
+      let scannedPages = 0;
+      upgrade.checkRows = (pageCount) => {
+        scannedPages += upgrade.rowScan === undefined ? 0 : pageCount;
+        return checkRows(pageCount);
+      };
+      await deploy(ordersRelease(edit), { dryRun: true });
+      const once = scannedPages;
+      assert(once > 50, `${once} pages`);
+      await run('orders.update', 2500, { qty: -7 });
+      await refuse(edit, /get\(2500\) .* is -7/);
+      assert.equal(scannedPages, once);
+
+      await refuse(edit, /get\(2500\) .* is -7/);
+      await run('orders.update', 2500, { qty: 7 });
+      await deploy(ordersRelease(edit), { dryRun: true });
+      await refuse({ refuses: 'row.qty > 1' }, /get\(2500\) .* is 7/);
+      await deploy(ordersRelease(edit), { dryRun: true });
+      scannedPages = 0;
+      assert.deepEqual([(await deploy(ordersRelease(edit))).changed, scannedPages], [true, 0]);
+    }));
 
   it('begins again if the leader that has checked the rows fails in the pause', () =>
     play(

@@ -180,7 +180,7 @@ describe('the faults of a simulation', () => {
       copy.ask({ position: 0, question });
     }
     nowMs = 104;
-    assert.deepEqual([copy.take(), thread.hasRoomForCopy, thread.heap.share], [undefined, true, 0]);
+    assert.deepEqual([copy.take(), thread.lackOfMemory(), thread.heap.share], [undefined, undefined, 0]);
     nowMs = 105;
     for (const answer of [5, 105]) {
       assert.deepEqual(

@@ -119,7 +119,9 @@ describe('The leader of an upgrade with previous', () => {
   };
   for (const [name, [reason, play]] of Object.entries(failures)) {
     it(`gives up without a pause if ${name}`, () => {
-      const thread = Object.assign(new PlayedThread(), { hasRoomForCopy: !name.includes('no memory') });
+      const thread = Object.assign(new PlayedThread(), {
+        lackOfMemory: () => (name.includes('no memory') ? 'it needs about 900 MiB, and 700 MiB are free' : undefined),
+      });
       const member = inTrial(thread);
       play(thread, member);
       member.work();

@@ -85,6 +85,7 @@ export class ServiceLogHandler {
       return ABORT;
     }
     cluster.sessions.senders.add(clusterSessionId);
+    cluster.positionBeforeMessage = cluster.logPosition;
     cluster.logPosition = logPosition;
     cluster.setTimeFrom(buffer, offset - TIMESTAMP_LENGTH, timestamp);
     const session = cluster.sessions.get(clusterSessionId);

@@ -35,6 +35,8 @@ export class ServiceCluster implements Cluster {
   memberId = -1;
   role: ClusterRole = ClusterRole.FOLLOWER;
   logPosition = -1;
+  /** The value of `logPosition` before the latest session message. */
+  positionBeforeMessage: number = -1;
   timeUnit: ClusterTimeUnit | undefined;
   maxMessageLength = Number.POSITIVE_INFINITY;
   readonly context: ServiceContext;
@@ -50,6 +52,7 @@ export class ServiceCluster implements Cluster {
   readonly handlerTimes: HandlerTimes | undefined;
   /** See `continueDuringSnapshots`. */
   copyState: (() => CopiedState | undefined) | undefined;
+  onCopiedStateEnd: (() => void) | undefined;
   /** See `restWhen`. */
   isAtRest: (() => boolean) | undefined;
   /** Called once, when this service first has applied all that the cluster has committed, as a follower. */

@@ -24,7 +24,11 @@ export interface Heap {
   readonly limit?: number;
   /** The bytes of tables, which `HeapWatch` keeps up to date. */
   streamedLength?: number;
+  /** The bytes of the arena and of its free slots, which `PageKeeper` keeps up to date. */
+  sharedLength?: number;
+  spareLength?: number;
   collect(): void;
+  trim?(): void;
 }
 
 /** The data of a service, in bytes: see `ServiceCore`. */

@@ -100,6 +100,7 @@ export class Leader {
       const queries = new SlowQueries(
         program,
         thread,
+        parts.copies!,
         platform.clock,
         errorHandler,
         (sessionId, question, answer, trace) => {

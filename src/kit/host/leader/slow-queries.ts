@@ -3,11 +3,12 @@ import { guardedPart, unguarded } from '../../../platform/guard/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { roughLength } from '../../encoding/mod.ts';
+import type { Copies, Origin } from '../copies.ts';
 import type { Question } from '../machine/answers.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
 import { QueryTrace } from '../machine/query-trace.ts';
-import type { Heap } from './heap-watch.ts';
+import type { Copy, ServiceThread } from '../service-thread.ts';
 import { callerKey, Overruns, RepeatedTimeouts } from './overruns.ts';
 import type { QueryLimit } from './query-limit.ts';
 
@@ -48,38 +49,6 @@ const MAX_WAITING_LENGTH = 16 * 1024 * 1024;
 /** The number of answers that are stored for clients that resend a query, because its answer is still on the way or was lost. */
 const MAX_KEPT = 100;
 
-/** A copy of the service in another thread: see `ServiceCopy` of 'aeron-ts/launch'. */
-export interface Copy {
-  /** The log position up to which the copy may read. */
-  position: number;
-  ask(question: { readonly position: number; readonly question: unknown }): void;
-  take(): CopyMessage | undefined;
-  close(): void;
-}
-
-export type CopyMessage =
-  | { readonly kind: 'begins' }
-  | {
-      readonly kind: 'answer';
-      readonly answer: unknown;
-      readonly elapsedMs: number;
-      readonly errors: readonly AeronError[];
-    }
-  | { readonly kind: 'failed'; readonly errors: readonly AeronError[] };
-
-/** Functions that the thread of a member provides to its service. */
-export interface ServiceThread {
-  /** Runs a task. Returns false if it was interrupted after `limitMs`. */
-  runWithin(limitMs: number, task: () => void): boolean;
-  /** Creates a copy of the service in another thread, with a lower priority if no caller waits for it. */
-  openCopy(isBackground?: boolean): Copy;
-  /** Whether the machine has the memory for a copy. */
-  readonly hasRoomForCopy: boolean;
-  /** Whether its copies cannot stay at the position of a query, so that clients must not let commands overtake one. */
-  readonly answersFromLaterState?: boolean;
-  readonly heap: Heap;
-}
-
 /** A question to the copy: a query, and its log entry. */
 export interface CopyQuestion {
   readonly question: Question;
@@ -90,6 +59,7 @@ interface Waiting extends CopyQuestion {
   /** The session that receives the answer. If a client has lost its session, it repeats the query in the next one. */
   sessionId: number;
   readonly length: number;
+  readonly origin: Origin;
 }
 
 /** `trace` is that of a watched query, when the copy has just answered it. */
@@ -116,7 +86,8 @@ interface Experience {
  * Delegates slow queries to a copy of the service in another thread, so that they do not block the service. The copy is
  * created for the first of them. Fast queries run directly.
  *
- * The copy stays before the log entry of the oldest waiting query, so that a query sees the same state wherever it runs.
+ * The copy stays before the log entry of the oldest waiting query, so that a query sees the same state wherever it runs. When
+ * its origin is outdated, later queries get a new one, whose copy starts after the earlier queries are answered.
  */
 export class SlowQueries {
   /** Called for each query that was passed to the copy, with its time there if the copy has answered it. */
@@ -124,7 +95,7 @@ export class SlowQueries {
   /** Called when waiting queries are discarded. */
   onDiscarded: (() => void) | undefined;
   #service: AnyService;
-  readonly #thread: ServiceThread;
+  readonly #copies: Pick<Copies, 'choose'>;
   readonly #clock: Clock;
   readonly #report: ErrorHandler;
   readonly #send: Send;
@@ -136,6 +107,8 @@ export class SlowQueries {
   /** The queries waiting for the copy, in the order in which it answers them. */
   #waiting: Waiting[] = [];
   #answered: Answered[] = [];
+  /** The origins of the copy and of the waiting queries, oldest first. The copy has the first. */
+  #origins: Origin[] = [];
   #copy: Copy | undefined;
   /** The time at which the copy started to answer the first query; undefined while it is still reading the log. */
   #sinceNs: number | undefined;
@@ -146,7 +119,8 @@ export class SlowQueries {
   /** @param send sends an outcome to a client */
   constructor(
     service: AnyService,
-    thread: ServiceThread,
+    thread: Pick<ServiceThread, 'runWithin'>,
+    copies: Pick<Copies, 'choose'>,
     clock: Clock,
     report: ErrorHandler,
     send: Send,
@@ -156,7 +130,7 @@ export class SlowQueries {
     this.#overruns = new Overruns(clock);
     this.#timeouts = new RepeatedTimeouts(clock);
     this.#service = service;
-    this.#thread = thread;
+    this.#copies = copies;
     this.#clock = clock;
     this.#report = report;
     this.#send = send;
@@ -190,8 +164,9 @@ export class SlowQueries {
     if (!isLong && this.#runWatched(experience, run)) {
       return true;
     }
-    if (this.#doCopiesDiffer || (this.#copy === undefined && !unguarded(() => this.#thread.hasRoomForCopy))) {
-      return this.#runWithoutCopy(question, sessionId, run);
+    const origin = this.#doCopiesDiffer ? '' : this.#originFor(entry);
+    if (typeof origin === 'string') {
+      return this.#runWithoutCopy(question, sessionId, run, origin);
     }
     // A query may be slow for one input only. The others must not wait behind that one.
     const refusal = this.#refusalOf(question);
@@ -205,7 +180,7 @@ export class SlowQueries {
     const length = roughLength(question.input) + (question.batch?.payload?.length ?? 0);
     const waitingLength = this.#waiting.reduce((sum, each) => sum + each.length, 0);
     if (this.#waiting.length < MAX_WAITING && waitingLength < MAX_WAITING_LENGTH) {
-      unguarded(() => this.#ask({ question: detached(question), entry, sessionId, length }));
+      unguarded(() => this.#ask({ question: detached(question), entry, sessionId, length, origin }));
     } else {
       const text = `${this.#waiting.length} queries of ${waitingLength} bytes are waiting, and the limits for slow queries are ${MAX_WAITING} and ${MAX_WAITING_LENGTH} bytes; ask again later`;
       this.#send(sessionId, question, failureOf('QUERY_FAILED', text));
@@ -219,11 +194,12 @@ export class SlowQueries {
   }
 
   get isAtRest(): boolean {
-    return this.#copy === undefined;
+    return this.#origins.length === 0;
   }
 
   /** Sends available answers. Call this in every duty cycle. Returns the number of answers sent. */
   poll(nowNs: number, logPosition: number): number {
+    this.#dropUnusedOrigins();
     const copy = this.#copy;
     if (copy === undefined) {
       return 0;
@@ -301,8 +277,29 @@ export class SlowQueries {
     return hasReturned;
   }
 
+  /** Returns why there is no memory for a copy, if there is no origin to fall back on. */
+  #originFor(entry: LogEntry): Origin | string {
+    const latest = this.#origins.at(-1);
+    const chosen = latest?.isOutdated === false ? latest : this.#copies.choose(entry);
+    if (typeof chosen === 'string' || chosen === latest) {
+      return latest ?? chosen;
+    }
+    this.#origins.push(chosen);
+    return chosen;
+  }
+
+  /** Keeps the origins of waiting queries, and that of an idle copy until it is outdated. */
+  #dropUnusedOrigins(): void {
+    const first = this.#origins[0];
+    const needed = this.#waiting[0]?.origin;
+    const isIdle = needed === undefined && this.#origins.length === 1 && this.#copy !== undefined;
+    if (first !== undefined && first !== needed && !(isIdle && !first.isOutdated)) {
+      this.#startAgain();
+    }
+  }
+
   /** Runs a slow query in the thread of the member, where all other calls wait for it. Returns false if it was refused. */
-  #runWithoutCopy(question: Question, sessionId: number, run: () => void): boolean {
+  #runWithoutCopy(question: Question, sessionId: number, run: () => void, lackOfMemory: string): boolean {
     const { queryTimeoutMs } = this.#service.limits;
     const limitMs = this.#doCopiesDiffer ? this.#limit.maxMs() : Math.min(queryTimeoutMs, WITHOUT_MEMORY_MS);
     const startNs = this.#clock.nanoTime();
@@ -322,7 +319,7 @@ export class SlowQueries {
         : new AeronError(
             'MEMORY_FULL',
             `query '${question.name}' of service '${this.#service.name}' takes more than ${limitMs} ms, and the leader has no memory ` +
-              'for the copy of the state that answers slow queries; ask for less, or give the members three times the memory of their data',
+              `for the copy of the state that answers slow queries: ${lackOfMemory}. Ask for less, or give the members more memory`,
           );
     this.#report(error);
     this.#refuse(question, sessionId, failureOf(error.code, error.message));
@@ -348,14 +345,18 @@ export class SlowQueries {
   }
 
   #ask(waiting: Waiting): void {
-    this.#copy ??= this.#thread.openCopy(); // First: if this fails, nothing may be left waiting.
+    if (waiting.origin === this.#origins[0]) {
+      this.#copy ??= waiting.origin.open(); // First: if this fails, nothing may be left waiting.
+    }
     this.#waiting.push(waiting);
     this.#pass(waiting);
   }
 
-  #pass({ question, entry }: Waiting): void {
+  #pass({ question, entry, origin }: Waiting): void {
     const asked: CopyQuestion = { question, entry };
-    this.#copy!.ask({ position: entry.position - 1, question: asked });
+    if (origin === this.#origins[0]) {
+      this.#copy!.ask({ position: entry.position - 1, question: asked });
+    }
   }
 
   /** Removes the first waiting query, and stores its answer. */
@@ -414,8 +415,9 @@ export class SlowQueries {
     this.#close();
   }
 
+  /** Replaces the copy by one for the first waiting query, if there is any. */
   #startAgain(): void {
-    this.#close();
+    this.#closeCopy();
     for (const waiting of this.#waiting.splice(0)) {
       const refusal = this.#refusalOf(waiting.question);
       if (refusal === undefined) {
@@ -424,15 +426,28 @@ export class SlowQueries {
         this.#refuse(waiting.question, waiting.sessionId, refusal);
       }
     }
-    if (this.#waiting.length > 0) {
-      this.#copy = this.#thread.openCopy();
-      for (const waiting of this.#waiting) {
-        this.#pass(waiting);
-      }
+    this.#releaseOrigins();
+    this.#copy = this.#origins[0]?.open();
+    for (const waiting of this.#waiting) {
+      this.#pass(waiting);
     }
   }
 
+  /** Call it while no query waits. */
   #close(): void {
+    this.#closeCopy();
+    this.#releaseOrigins();
+  }
+
+  #releaseOrigins(): void {
+    const used = new Set(this.#waiting.map(({ origin }) => origin));
+    for (const origin of this.#origins.filter((each) => !used.has(each))) {
+      origin.release();
+    }
+    this.#origins = [...used];
+  }
+
+  #closeCopy(): void {
     this.#copy?.close();
     this.#copy = undefined;
     this.#sinceNs = undefined;

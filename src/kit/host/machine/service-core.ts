@@ -48,6 +48,13 @@ const MAX_LONG_RESULTS = 16;
 /** Outcomes are sent when they have this length, in bytes: a short message can hold thousands of queries with long results. */
 const MAX_UNSENT_LENGTH = 256 * 1024;
 
+/** An entry whose first calls are applied. */
+export interface StartedEntry {
+  readonly position: number;
+  /** The number of handlers that have run, on which the random numbers of the next depend. */
+  readonly runs: number;
+}
+
 /**
  * The replicated state machine of a service. It does no I/O:
  *
@@ -258,6 +265,16 @@ export class ServiceCore implements Machine {
     }
     const trace = question.watchId === undefined ? undefined : new QueryTrace();
     return trace === undefined ? run() : trace.pack(trace.during(this.state, run));
+  }
+
+  /** Describes the entry whose calls are being applied, for `continueEntry` in a copy of the present state. */
+  startedEntry(position: number): StartedEntry {
+    return { position, runs: this.#runner.runs };
+  }
+
+  continueEntry({ position, runs }: StartedEntry): void {
+    this.#startedAt = position;
+    this.#runner.runs = runs;
   }
 
   /** Drops the topic messages and stored results that have reached this age. */

@@ -13,7 +13,7 @@ import {
   SnapshotPageEncoder,
 } from '../../codecs/mod.ts';
 import { decode, encode } from '../../encoding/mod.ts';
-import { MAX_PAGE_LENGTH, Page } from '../../table/mod.ts';
+import { MAX_PAGE_LENGTH, Page, type PageArena } from '../../table/mod.ts';
 import { damaged, type SnapshotHeader } from './snapshot.ts';
 
 const CHUNK_LENGTH = 32 * 1024;
@@ -67,7 +67,7 @@ export function* writeSnapshot(
   }
   const piece = new SnapshotPageEncoder();
   pages.reverse();
-  for (let page = pages.pop(); page !== undefined; page = pages.pop()) {
+  for (let page = pages.at(-1); page !== undefined; page = pages.at(-1)) {
     const { top, free, bytes: content } = page;
     for (const [from, to] of [
       [0, top - free],
@@ -84,6 +84,7 @@ export function* writeSnapshot(
       }
     }
     page.holders--;
+    pages.pop();
     if (pages.length % PAGES_PER_STEP === 0) {
       yield 1;
     }
@@ -93,10 +94,11 @@ export function* writeSnapshot(
 
 /**
  * Reads a snapshot that was written by `writeSnapshot`.
+ * @param arena receives its pages
  * @throws AeronError INVALID_SNAPSHOT
  */
-export function readSnapshot(image: Image, idleStrategy: IdleStrategy): StoredSnapshot {
-  const reader = new SnapshotReader();
+export function readSnapshot(image: Image, idleStrategy: IdleStrategy, arena?: PageArena): StoredSnapshot {
+  const reader = new SnapshotReader(arena);
   const assembler = new FragmentAssembler((buffer, offset, length) => reader.onMessage(buffer, offset, length));
   while (!image.isEndOfStream && !image.isClosed) {
     idleStrategy.idle(image.poll(assembler.onFragment, FRAGMENTS));
@@ -142,6 +144,11 @@ class SnapshotReader {
   #length = 0;
   #checksum = 0;
   #isComplete = false;
+  readonly #arena: PageArena | undefined;
+
+  constructor(arena?: PageArena) {
+    this.#arena = arena;
+  }
 
   get stateBeforePages(): Uint8Array | undefined {
     const hasPiece = this.#page !== undefined || this.#pages.length > 0;
@@ -197,11 +204,13 @@ class SnapshotReader {
     // Checking all pages at the end would block the thread for seconds.
     if (offset + piece.getPayload(page, offset) === length) {
       this.#page = undefined;
+      let loaded: Page;
       try {
-        this.#pages.push(Page.load(page));
+        loaded = Page.load(page);
       } catch (cause) {
         throw damaged(messageOf(cause), cause);
       }
+      this.#pages.push(this.#arena?.adopt(loaded) ?? loaded);
     }
   }
 

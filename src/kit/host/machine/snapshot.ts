@@ -75,7 +75,8 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
   return encodeState(snapshotOfCore(core));
 }
 
-function snapshotOfCore(core: ServiceCore): Snapshot {
+/** The result shares its objects with the core. */
+export function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
   const { raw, rules, tables } = core.state;
   const followed = core.followed?.marks ?? [];

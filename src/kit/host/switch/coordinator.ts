@@ -23,6 +23,7 @@ import { Agreement } from './agreement.ts';
 import type { SwitchEvent } from './entries.ts';
 import { FormatChoice } from './format-choice.ts';
 import { ImageInstall } from './image-install.ts';
+import type { WrittenRows } from './row-check.ts';
 import { Trial } from './trial.ts';
 
 /** The first log format that can switch to another version of the service. */
@@ -33,6 +34,9 @@ const WANTED_MS = 5000;
 const LONG_PAUSE_MS = 100;
 /** The part of a duty cycle that the check in a pause may take, so that heartbeats and reads continue. */
 const CHECK_SLICE_NS = 10 * MILLISECOND_NS;
+/** A deploy scans no rows again if it follows its dry run within this time, and calls have written at most so many since. */
+const DRY_RUN_MS = 600_000;
+const MAX_ROWS_SINCE_DRY_RUN = 250_000;
 const UPLOAD_TIMEOUT_MS = 15_000;
 const MEMBERS_TOO_OLD: DeployFailure = {
   code: 'DEPLOY_REFUSED',
@@ -57,6 +61,8 @@ export class Coordinator {
   /** Undefined unless this member was started with a release. */
   readonly #image: ImageInstall | undefined;
   #trial: Trial | undefined;
+  /** The last dry run, if it has succeeded. */
+  #dryRun: { readonly hash: string; readonly endMs: number; readonly written: WrittenRows } | undefined;
   /** False for a service without background work. */
   #isPolled: boolean = false;
   /** While background work continues the check in a pause: the cluster time of the last entry. */
@@ -114,6 +120,8 @@ export class Coordinator {
   endTrial(): void {
     this.#trial?.close();
     this.#trial = undefined;
+    this.#dryRun?.written.close();
+    this.#dryRun = undefined;
   }
 
   /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
@@ -220,7 +228,11 @@ export class Coordinator {
       this.endTrial();
       this.agreement?.fail(prepared.message);
     } else if (event.kind === 'step' && event.step.kind === 'end' && event.step.id === pending?.id) {
+      const isTried = pending.dryRun && this.#trial?.deploy?.id === pending.id;
+      const written = isTried ? this.#trial!.endDryRun() : undefined;
+      this.#trial = isTried ? undefined : this.#trial;
       this.reset();
+      this.#dryRun = written && { hash: pending.hash, endMs: entry.nowMs + DRY_RUN_MS, written };
       const { failure } = event.step;
       if (failure !== undefined && pending.operator === undefined && role.proposesCode) {
         const message = `${nameOfRelease(pending.hash)} was refused, and the previous code keeps serving: ${failure.message}`;
@@ -236,6 +248,10 @@ export class Coordinator {
     }
     const { role, upgrade } = this.#p;
     const { pending } = upgrade.core.releases;
+    const dryRun = this.#dryRun;
+    if (dryRun !== undefined && (entry.nowMs > dryRun.endMs || dryRun.written.size > MAX_ROWS_SINCE_DRY_RUN)) {
+      this.endTrial();
+    }
     if (upgrade.phase === 'paused' && this.#checkingAtMs !== undefined) {
       this.#checkingAtMs = entry.nowMs;
     } else if (upgrade.phase === 'paused') {
@@ -308,8 +324,10 @@ export class Coordinator {
   /** Returns undefined while the trial is under way. */
   #try(deploy: Deploy | undefined, position: number): Trial['result'] {
     if (this.#trial === undefined || this.#trial.deploy?.id !== deploy?.id) {
+      const written = deploy !== undefined && this.#dryRun?.hash === deploy.hash ? this.#dryRun.written : undefined;
+      this.#dryRun = written ? undefined : this.#dryRun;
       this.endTrial();
-      this.#trial = new Trial(this.#p, deploy, position);
+      this.#trial = new Trial(this.#p, deploy, position, written);
     }
     return this.#trial.runHere();
   }

@@ -50,6 +50,10 @@ export class MigrationCheck {
   /** The last report, unless an operator has seen it. */
   #report: MigrationReport | undefined;
 
+  get isComparing(): boolean {
+    return this.#work !== undefined;
+  }
+
   /** Begins the comparison of a trial. Calls may change the old state meanwhile. */
   begin(old: ServiceCore, next: ServiceCore): void {
     this.#work = next.service.version > old.service.version ? compare(storedIn(old), next, true) : undefined;

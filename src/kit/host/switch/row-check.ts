@@ -90,9 +90,10 @@ export class WrittenRows {
     this.#load = load;
   }
 
-  /** Begins to record. Call it when the state is taken for the trial. */
+  /** Begins to record, unless it does already. Call it when the state is taken for the trial. */
   open(): void {
-    for (const store of this.#core.state.tables.values()) {
+    this.#lastBacklog = Infinity;
+    for (const store of this.#suspects.size === 0 ? this.#core.state.tables.values() : []) {
       store.written = new Set();
       this.#suspects.set(store, new Set());
     }

@@ -122,6 +122,12 @@ export class Switch {
       : versionsOf(this.#program).find(({ previous }) => previous?.version === service.version);
   }
 
+  /** Whether this thread has no other state than that of the core: no transaction, trial or switch is under way. */
+  get hasOneState(): boolean {
+    const isInTrial = this.rowScan !== undefined || this.migration?.isComparing === true;
+    return this.phase === 'serving' && !isInTrial && !this.core.state.isInTransaction;
+  }
+
   /** In a pause: the next code with its state, or why this member has none. */
   get prepared(): Prepared['next'] {
     return this.#prepared?.next ?? INTERRUPTED;
@@ -262,8 +268,11 @@ export class Switch {
     }
   }
 
-  /** Tries the deploy with this id, or else the next definition. Changes nothing. */
-  try(deployId: number | undefined): DeployFailure | undefined {
+  /**
+   * Tries the deploy with this id, or else the next definition. Changes nothing.
+   * @param areRowsChecked whether a dry run has scanned the rows for this release
+   */
+  try(deployId: number | undefined, areRowsChecked: boolean = false): DeployFailure | undefined {
     const deploy = deployId === undefined ? undefined : this.core.releases.pending;
     if (deploy?.id !== deployId) {
       return INTERRUPTED;
@@ -271,7 +280,8 @@ export class Switch {
     try {
       const next = this.#migrate(deploy, TRIAL_LOAD_MS);
       const failure = checkState(this.core, next, deploy);
-      this.rowScan = failure === undefined && hasLargeTable(this.core) ? new RowScan(this.core, next) : undefined;
+      const needsScan = hasLargeTable(this.core) && !(areRowsChecked && sharesState(this.core, next.service, deploy));
+      this.rowScan = failure === undefined && needsScan ? new RowScan(this.core, next) : undefined;
       if (failure === undefined) {
         (this.migration ??= new MigrationCheck()).begin(this.core, next);
       }

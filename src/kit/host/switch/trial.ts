@@ -2,9 +2,10 @@ import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.
 import { guarded, inTimeZone, unguarded } from '../../../platform/guard/mod.ts';
 import { maxWrittenRows } from '../../state/mod.ts';
 import { request } from '../copied-state.ts';
-import type { Copy } from '../leader/slow-queries.ts';
+import type { Origin } from '../copies.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
+import type { Copy } from '../service-thread.ts';
 import { MigrationCheck } from './migration-check.ts';
 import { hasLargeTable, WrittenRows } from './row-check.ts';
 import { switchFailure } from './state-check.ts';
@@ -35,32 +36,39 @@ export class Trial {
   result: TrialResult | undefined;
   readonly #p: HostParts;
   readonly #written: WrittenRows;
+  /** Whether `#written` goes back to a dry run of the same release, which has checked all other rows. */
+  #areRowsChecked: boolean;
+  #origin: Origin | undefined;
   #copy: Copy | undefined;
   #procedure: Procedure | undefined;
   /** Whether the next code has passed all checks but those of large tables, and the comparison of the states. */
   #isTried: boolean = false;
   #nowNs = 0;
 
-  constructor(parts: HostParts, deploy: Deploy | undefined, position: number) {
+  /** @param sinceDryRun what `endDryRun` has returned for the same release and core */
+  constructor(parts: HostParts, deploy: Deploy | undefined, position: number, sinceDryRun?: WrittenRows) {
     this.#p = parts;
     this.deploy = deploy;
-    const { thread, upgrade } = parts;
+    const { copies, upgrade } = parts;
     const { code, core } = upgrade;
-    this.#written = new WrittenRows(core, () =>
-      deploy ? code.load(deploy.hash, core.releases.bytesOf(deploy)) : upgrade.nextDefinition!,
-    );
-    if (thread === undefined || deploy?.onCopy === false) {
+    this.#areRowsChecked = sinceDryRun !== undefined;
+    this.#written =
+      sinceDryRun ??
+      new WrittenRows(core, () =>
+        deploy ? code.load(deploy.hash, core.releases.bytesOf(deploy)) : upgrade.nextDefinition!,
+      );
+    if (copies === undefined || deploy?.onCopy === false) {
       return;
     }
-    unguarded(() => {
-      if (thread.hasRoomForCopy) {
-        this.#written.open();
-        this.#copy = thread.openCopy();
-        this.#procedure = this.#runOnCopy(this.#copy, position);
-      } else {
-        this.result = this.#overLimit('the leader has no memory for a copy of the state; give it more');
-      }
-    });
+    const origin = copies.choose();
+    if (typeof origin === 'string') {
+      this.result = this.#overLimit(`the leader has no memory for a copy of the state: ${origin}. Give it more`);
+      return;
+    }
+    this.#written.open();
+    this.#origin = origin;
+    this.#copy = unguarded(() => origin.open());
+    this.#procedure = this.#runOnCopy(this.#copy, position);
   }
 
   /** The rows that the pause has yet to check. Undefined unless the trial has succeeded. */
@@ -105,9 +113,18 @@ export class Trial {
     return this.result;
   }
 
-  close(): void {
+  /** Like `close`. If the trial has succeeded, it returns the rows to check since, which it keeps recording. */
+  endDryRun(): WrittenRows | undefined {
+    const written = this.writtenSince;
+    this.close(written !== undefined);
+    return written;
+  }
+
+  close(keepsRecording: boolean = false): void {
     this.#stop();
-    this.#written.close();
+    if (!keepsRecording) {
+      this.#written.close();
+    }
     this.#p.upgrade.rowScan = undefined;
     this.#p.upgrade.migration?.cancel();
   }
@@ -119,6 +136,8 @@ export class Trial {
 
   #stop(): void {
     unguarded(() => this.#copy?.close());
+    this.#origin?.release();
+    this.#origin = undefined;
     this.#copy = undefined;
     this.#procedure = undefined;
   }
@@ -126,7 +145,9 @@ export class Trial {
   *#runInThread(): Procedure {
     const { upgrade } = this.#p;
     this.#written.open();
-    const tried = this.#within(() => ({ failure: upgrade.try(this.deploy?.id) })) ?? this.#tooSlow(IN_THREAD_MS);
+    const tried =
+      this.#within(() => ({ failure: upgrade.try(this.deploy?.id, this.#areRowsChecked) })) ??
+      this.#tooSlow(IN_THREAD_MS);
     this.#isTried = tried.failure === undefined;
     const step = (): DeployFailure | boolean => this.#within(() => upgrade.checkRows(PAGES_IN_THREAD)) ?? SLOW_SCHEMA;
     let verdict = tried.failure ?? (upgrade.rowScan === undefined && step());
@@ -140,7 +161,8 @@ export class Trial {
   *#runOnCopy(copy: Copy, position: number): Procedure {
     try {
       const limit = { ms: ON_COPY_MS, nowNs: () => this.#nowNs };
-      const reply = yield* request(copy, { trialOf: this.deploy?.id }, position, limit);
+      const question = { trialOf: this.deploy?.id, ...(this.#areRowsChecked && { areRowsChecked: true as const }) };
+      const reply = yield* request(copy, question, position, limit);
       if (reply === undefined) {
         this.result = this.#tooSlow(ON_COPY_MS);
         return;
@@ -153,6 +175,7 @@ export class Trial {
       yield* this.#finish({ failure: this.#failureOf(verdict), elapsedMs: reply.elapsedMs });
     } catch (error) {
       this.#written.close();
+      this.#areRowsChecked = false;
       if (!AeronError.hasCode(error, 'COPY_DIFFERS')) {
         const what = AeronError.hasCode(error, 'MEMORY_FULL')
           ? 'its trial needs more memory than the leader has'
