@@ -72,11 +72,10 @@ export function sbeClassPath(): string {
 }
 
 /**
- * Chooses the JDK, downloads the jars if they are missing, and compiles our Java sources if they have changed.
+ * Downloads the jars if they are missing, chooses the JDK, and compiles our Java sources if they have changed.
  * @throws Error when a tool is missing, or a download or the compilation fails
  */
 export function prepareJava(): void {
-  useAeronJdk();
   mkdirSync(CACHE, { recursive: true });
   const versions = Object.values(AERON_VERSIONS);
   fetchJars([
@@ -86,6 +85,8 @@ export function prepareJava(): void {
     ['io.aeron', 'aeron-agent', AERON_VERSIONS.tutorial],
     ['uk.co.real-logic', 'sbe-all', SBE_VERSION],
   ]);
+  // After the download, because only the machine's own JDK trusts the certificates that were added to it.
+  useAeronJdk();
   for (const version of versions) {
     const folders = [
       ...SOURCES,
