@@ -9,7 +9,7 @@
  */
 import { workerData } from 'node:worker_threads';
 import { releaseFreePages, Thread, threadFile } from '../../platform/native/internal.ts';
-import { type CrossingError, describeError, monitorBudget, monitorGrowth } from '../../threads/mod.ts';
+import { type CrossingError, describeError, heap, monitorBudget, monitorGrowth } from '../../threads/mod.ts';
 import {
   buffersIn,
   CopyWord,
@@ -43,7 +43,8 @@ port.on('message', (request: ToSupervisor) => {
 
 function open(id: number, data: ToCopy): void {
   const words = new Int32Array(data.control);
-  const resourceLimits = data.member.start && SMALL_HEAP;
+  const sharesPages = data.member.start !== undefined;
+  const resourceLimits = sharesPages ? SMALL_HEAP : undefined;
   const thread = new Thread(threadFile('copy-thread.js', import.meta.url), {
     workerData: data,
     name: 'copy',
@@ -75,6 +76,10 @@ function open(id: number, data: ToCopy): void {
     stopMonitor?.();
     stopBudget?.();
     Atomics.store(words, CopyWord.HAS_ENDED, 1);
+    // This thread has passed the member's pages on, and hardly ever collects its garbage.
+    if (sharesPages) {
+      heap.collect();
+    }
     releaseFreePages();
   });
 }

@@ -164,9 +164,8 @@ export class SlowQueries {
     if (!isLong && this.#runWatched(experience, run)) {
       return true;
     }
-    const origin = this.#doCopiesDiffer ? '' : this.#originFor(entry);
-    if (typeof origin === 'string') {
-      return this.#runWithoutCopy(question, sessionId, run, origin);
+    if (this.#doCopiesDiffer) {
+      return this.#runWithoutCopy(question, sessionId, run);
     }
     // A query may be slow for one input only. The others must not wait behind that one.
     const refusal = this.#refusalOf(question);
@@ -176,6 +175,10 @@ export class SlowQueries {
     if (refusal !== undefined) {
       this.#refuse(question, sessionId, refusal);
       return false;
+    }
+    const origin = this.#originFor(entry);
+    if (typeof origin === 'string') {
+      return this.#runWithoutCopy(question, sessionId, run, origin);
     }
     const length = roughLength(question.input) + (question.batch?.payload?.length ?? 0);
     const waitingLength = this.#waiting.reduce((sum, each) => sum + each.length, 0);
@@ -299,7 +302,7 @@ export class SlowQueries {
   }
 
   /** Runs a slow query in the thread of the member, where all other calls wait for it. Returns false if it was refused. */
-  #runWithoutCopy(question: Question, sessionId: number, run: () => void, lackOfMemory: string): boolean {
+  #runWithoutCopy(question: Question, sessionId: number, run: () => void, lackOfMemory?: string): boolean {
     const { queryTimeoutMs } = this.#service.limits;
     const limitMs = this.#doCopiesDiffer ? this.#limit.maxMs() : Math.min(queryTimeoutMs, WITHOUT_MEMORY_MS);
     const startNs = this.#clock.nanoTime();

@@ -4,6 +4,7 @@ import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { hashOfDefinition } from '../../code/definition/mod.ts';
 import { hasRule, type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
+import { maxWrittenRows } from '../../state/mod.ts';
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -249,7 +250,7 @@ export class Coordinator {
     const { role, upgrade } = this.#p;
     const { pending } = upgrade.core.releases;
     const dryRun = this.#dryRun;
-    if (dryRun !== undefined && (entry.nowMs > dryRun.endMs || dryRun.written.size > MAX_ROWS_SINCE_DRY_RUN)) {
+    if (dryRun !== undefined && (entry.nowMs > dryRun.endMs || dryRun.written.size > this.#maxRowsSinceDryRun)) {
       this.endTrial();
     }
     if (upgrade.phase === 'paused' && this.#checkingAtMs !== undefined) {
@@ -264,6 +265,11 @@ export class Coordinator {
     } else if (upgrade.awaitsRelease || this.#image?.request.isRecordOnly) {
       this.#image?.begin(entry.nowMs);
     }
+  }
+
+  /** The next trial needs room for the rows that are written during it. */
+  get #maxRowsSinceDryRun(): number {
+    return Math.min(MAX_ROWS_SINCE_DRY_RUN, maxWrittenRows(this.#p.upgrade.core.state.tableLimits) / 2);
   }
 
   /** Only a log in which no code has run gets the newest refusals too. */
