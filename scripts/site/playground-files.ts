@@ -25,7 +25,7 @@ const withoutDescriptions: Plugin = {
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
  * those options: credentials, event logs, tracing, name resolvers, loss injection, other flow and congestion control, extensions,
- * `retention` and `snapshotOnStop`. Nor does the playground run effects, imports or history tools, follow tables, or switch to a
+ * `retention`, `maxReplayNs`, `snapshotsInBackground` and `snapshotOnStop`. Nor does the playground run effects, imports or history tools, follow tables, or switch to a
  * second version. Its services have neither Zod nor a thread of their own, and the kit's offers are not watched.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
@@ -75,6 +75,11 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'switch/image-install.ts': ['ImageInstall'],
   'host/graceful-stop.ts': ['GracefulStop'],
   'leader/slow-queries.ts': ['SlowQueries'],
+  'host/copies.ts': ['Copies'],
+  'host/page-keeper.ts': ['PageKeeper'],
+  'host/captured-state.ts': ['isCheapToCapture', 'captureState'],
+  'table/page-arena.ts': ['PageArena', 'borrowPages'],
+  'snapshots/snapshot-deferral.ts': ['SnapshotDeferral'],
   'leader/heap-watch.ts': ['HeapWatch'],
   'leader/expiry.ts': ['Expiry'],
   'switch/state-shape.ts': ['withoutUnusedFields'],

@@ -5,7 +5,8 @@ import { lengthOfTables, Page, sharePages } from '../table/mod.ts';
 import { captureState, isCheapToCapture } from './captured-state.ts';
 import type { LogEntry } from './machine/handler-context.ts';
 import type { ServiceCore } from './machine/service-core.ts';
-import type { HeldPages, PageKeeper } from './page-keeper.ts';
+import type { HeldPages } from './page-holds.ts';
+import type { PageKeeper } from './page-keeper.ts';
 import type { Copy, CopyMessage, CopyStart, ServiceThread } from './service-thread.ts';
 import type { Switch } from './switch/switch.ts';
 
@@ -36,10 +37,11 @@ export interface Origin {
 export class Copies {
   readonly #p: CopiedParts;
   readonly #thread: ServiceThread;
-  readonly #keeper: PageKeeper;
+  /** Undefined if the copies of the thread cannot share pages. */
+  readonly #keeper: PageKeeper | undefined;
   readonly #origins = new Set<PresentState>();
 
-  constructor(parts: CopiedParts, thread: ServiceThread, keeper: PageKeeper) {
+  constructor(parts: CopiedParts, thread: ServiceThread, keeper: PageKeeper | undefined) {
     this.#p = parts;
     this.#thread = thread;
     this.#keeper = keeper;
@@ -56,7 +58,7 @@ export class Copies {
     if (refusal !== undefined || !isShared) {
       return refusal ?? fromSnapshot(this.#thread);
     }
-    const origin: PresentState = new PresentState(this.#p, this.#thread, this.#keeper, isInEntry, () =>
+    const origin: PresentState = new PresentState(this.#p, this.#thread, this.#keeper!, isInEntry, () =>
       this.#origins.delete(origin),
     );
     this.#origins.add(origin);
@@ -84,7 +86,7 @@ export class Copies {
   get #canShare(): boolean {
     const { core, isNew, otherVersion, phase } = this.#p.upgrade;
     const isSettled = !isNew && phase !== 'migrated' && otherVersion === undefined;
-    return this.#keeper.arena !== undefined && core.state.tables.size > 0 && isSettled && isCheapToCapture(core);
+    return this.#keeper !== undefined && core.state.tables.size > 0 && isSettled && isCheapToCapture(core);
   }
 }
 
@@ -119,7 +121,7 @@ class PresentState implements Origin {
     const { header, bytes } = captureState(core);
     const tablesLength = lengthOfTables(core.state.tables);
     const limit = tablesLength > MIN_REPLACED_LENGTH ? REPLACED_SHARE * tablesLength : Infinity;
-    const held = keeper.hold();
+    const held = keeper.holds.hold(core);
     this.#p = parts;
     this.#thread = thread;
     this.#core = core;
@@ -128,7 +130,7 @@ class PresentState implements Origin {
     this.#onRelease = onRelease;
     this.#maxCreatedLength = Page.createdLength + Math.max(MIN_REPLACED_LENGTH, limit);
     this.#steps = (function* () {
-      const pages = yield* sharePages(keeper.arena!, held.pages);
+      const pages = yield* sharePages(keeper.arena, held.pages);
       return { container, state: { header, bytes: yield* bytes, pages, started } };
     })();
   }

@@ -37,6 +37,7 @@ import { readSkippedCalls } from './machine/skipped-calls.ts';
 import { encodeSnapshot, type SnapshotHeader } from './machine/snapshot.ts';
 import { readSnapshot } from './machine/snapshot-stream.ts';
 import { guardedPage } from './machine/topic-access.ts';
+import { PageHolds } from './page-holds.ts';
 import { PageKeeper } from './page-keeper.ts';
 import { Role, type RoleOptions } from './roles.ts';
 import type { ServiceThread, SharedState } from './service-thread.ts';
@@ -94,7 +95,7 @@ export class KitService implements ClusteredService {
   #coordinator!: Coordinator;
   #checks!: Checks;
   #snapshots!: Snapshots;
-  #pages!: PageKeeper;
+  #pages: PageKeeper | undefined;
   #copies: Copies | undefined;
   #shared: SharedState | undefined;
   #expiry: Expiry | undefined;
@@ -171,7 +172,7 @@ export class KitService implements ClusteredService {
     const shared = this.#shared;
     const { header, bytes, pages } = shared
       ? { ...shared, pages: borrowPages(shared.pages) }
-      : readSnapshot(snapshotImage, cluster.idleStrategy, this.#pages.arena);
+      : readSnapshot(snapshotImage, cluster.idleStrategy, this.#pages?.arena);
     this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease), pages);
     if (shared?.started !== undefined) {
       this.core.continueEntry(shared.started);
@@ -342,10 +343,11 @@ export class KitService implements ClusteredService {
     const mayStay = this.#role.name === 'viewer';
     this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore });
     const [thread, upgrade] = [this.#thread, this.upgrade];
-    const pages = new PageKeeper(upgrade, thread?.sharesPages ? thread.heap : undefined);
+    const holds = new PageHolds();
+    const pages = thread?.sharesPages ? new PageKeeper(upgrade, holds, thread.heap) : undefined;
     const copies = thread && new Copies({ cluster, upgrade }, thread, pages);
     [this.#pages, this.#copies] = [pages, copies];
-    const parts = { program, cluster, members, report, role: this.#role, upgrade, thread, copies, pages };
+    const parts = { program, cluster, members, report, role: this.#role, upgrade, thread, copies, holds };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     if (this.#options.pauseCount !== undefined) {
       const { egress } = this.#leader;
@@ -497,7 +499,7 @@ export class KitService implements ClusteredService {
     );
   }
 
-  readonly #pollPages = (): number => this.#copies?.poll() || this.#pages.poll();
+  readonly #pollPages = (): number => this.#copies?.poll() || this.#pages?.poll() || 0;
 
   #closeCopies(): void {
     this.#coordinator.endTrial();

@@ -1,8 +1,9 @@
 import { MIB } from '../../agrona/internal.ts';
-import { holdPages, lengthOfTables, Page, PageArena, type TableStore } from '../table/mod.ts';
+import { lengthOfTables, Page, PageArena, type TableStore } from '../table/mod.ts';
 import { isCheapToCapture } from './captured-state.ts';
 import type { Heap } from './leader/heap-watch.ts';
 import type { ServiceCore } from './machine/service-core.ts';
+import type { PageHolds } from './page-holds.ts';
 import type { Switch } from './switch/switch.ts';
 
 /** A pass begins when this share of the tables is new or gone, so that its cost grows with the writes and not with the size. */
@@ -15,11 +16,12 @@ const MAX_STEP_LENGTH = 16 * MIB;
 const MIN_GARBAGE_LENGTH = 32 * MIB;
 const GARBAGE_SHARE = 1 / 8;
 
-/** Pages that stay as they are until `release`. */
-export interface HeldPages {
-  /** The holder may release single pages itself, and remove them. */
-  readonly pages: Page[];
-  release(): void;
+/** What a pass has begun with. */
+interface Seen {
+  readonly core: ServiceCore;
+  readonly createdLength: number;
+  readonly stateLength: number;
+  readonly releaseCount: number;
 }
 
 /**
@@ -27,44 +29,28 @@ export interface HeldPages {
  *
  *     sweep ─▶ move new pages in ─▶ with many free slots: move pages out of the emptiest chunks ─▶ sweep
  *
- * A page is in use if the state has it or `hold` has returned it. A switch has further states, so no pass runs meanwhile.
+ * A page is in use if the state or `PageHolds` has it. A switch has further states, so no pass runs meanwhile.
  */
 export class PageKeeper {
-  /** Undefined if the copies of this member cannot share pages. */
-  readonly arena: PageArena | undefined;
+  readonly arena: PageArena = new PageArena();
+  readonly holds: PageHolds;
   readonly #upgrade: Switch;
-  readonly #heap: Heap | undefined;
-  readonly #held = new Set<Page[]>();
+  readonly #heap: Heap;
   #pass: Generator<void, void> | undefined;
-  /** What the last pass began with. Undefined if the next one is due. */
-  #seen: { readonly core: ServiceCore; readonly createdLength: number; readonly stateLength: number } | undefined;
+  #seen: Seen | undefined;
   #createdAtStep: number = Page.createdLength;
   #stepLength: number = 0;
 
-  /** @param heap set if the copies of this member share its pages */
-  constructor(upgrade: Switch, heap: Heap | undefined) {
+  constructor(upgrade: Switch, holds: PageHolds, heap: Heap) {
     this.#upgrade = upgrade;
+    this.holds = holds;
     this.#heap = heap;
-    this.arena = heap && new PageArena();
-  }
-
-  hold(): HeldPages {
-    const pages = holdPages(this.#upgrade.core.state.tables.values());
-    this.#held.add(pages);
-    const release = (): void => {
-      for (const page of pages.splice(0)) {
-        page.holders--;
-      }
-      this.#held.delete(pages);
-      this.#seen = undefined;
-    };
-    return { pages, release };
   }
 
   /** Takes a step of a pass, if one is due. Returns 1 if it has. */
   poll(): number {
     const { arena } = this;
-    if (arena === undefined || (this.#pass === undefined && !this.#isDue(arena)) || !this.#upgrade.hasOneState) {
+    if ((this.#pass === undefined && !this.#isDue(arena)) || !this.#upgrade.hasOneState) {
       return 0;
     }
     this.#stepLength = Math.min(STEP_LENGTH + 2 * (Page.createdLength - this.#createdAtStep), MAX_STEP_LENGTH);
@@ -82,7 +68,7 @@ export class PageKeeper {
     if (core.state.tables.size === 0 && arena.usedLength === 0) {
       return false;
     }
-    if (seen?.core !== core) {
+    if (seen?.core !== core || seen.releaseCount !== this.holds.releaseCount) {
       return true;
     }
     const changed = Page.createdLength - seen.createdLength + Math.max(0, seen.stateLength - core.stateLength);
@@ -91,12 +77,17 @@ export class PageKeeper {
 
   *#run(arena: PageArena): Generator<void, void> {
     const { core } = this.#upgrade;
-    this.#seen = { core, createdLength: Page.createdLength, stateLength: core.stateLength };
+    this.#seen = {
+      core,
+      createdLength: Page.createdLength,
+      stateLength: core.stateLength,
+      releaseCount: this.holds.releaseCount,
+    };
     this.#stepLength = STEP_LENGTH;
     yield* this.#sweep(arena);
     let garbageLength = yield* this.#moveIn(arena);
     // Pages that are held would keep their chunks.
-    if (this.#held.size === 0 && arena.beginDraining()) {
+    if (this.holds.lists.size === 0 && arena.beginDraining()) {
       const { length } = arena;
       yield* this.#moveIn(arena);
       yield* this.#sweep(arena);
@@ -105,14 +96,14 @@ export class PageKeeper {
     const minLength = Math.max(MIN_GARBAGE_LENGTH, GARBAGE_SHARE * lengthOfTables(core.state.tables));
     // Collecting a large heap would take seconds.
     if (garbageLength >= minLength && isCheapToCapture(core)) {
-      this.#heap!.collect();
-      this.#heap!.trim?.();
+      this.#heap.collect();
+      this.#heap.trim?.();
     }
   }
 
   #sweep(arena: PageArena): Generator<void, void> {
     const ofState = this.#stores.flatMap(({ indexes }) => indexes).flatMap(({ tree }) => tree.listPages());
-    return arena.sweep([...ofState, ...Array.from(this.#held, (pages) => pages.slice())]);
+    return arena.sweep([...ofState, ...Array.from(this.holds.lists, (pages) => pages.slice())]);
   }
 
   /** Returns the bytes that it has moved. It may miss some pages, because calls change the trees between its steps. */
@@ -145,7 +136,7 @@ export class PageKeeper {
   }
 
   #report({ length, usedLength }: PageArena): void {
-    this.#heap!.sharedLength = length;
-    this.#heap!.spareLength = length - usedLength;
+    this.#heap.sharedLength = length;
+    this.#heap.spareLength = length - usedLength;
   }
 }

@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster/service/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import type { Copies } from './copies.ts';
 import type { KnownMembers } from './divergence/known-members.ts';
-import type { PageKeeper } from './page-keeper.ts';
+import type { PageHolds } from './page-holds.ts';
 import type { Role } from './roles.ts';
 import type { ServiceThread } from './service-thread.ts';
 import type { Switch } from './switch/switch.ts';
@@ -19,6 +19,6 @@ export interface HostParts {
   readonly thread: ServiceThread | undefined;
   /** Set if `thread` is. */
   readonly copies: Copies | undefined;
-  readonly pages: PageKeeper;
+  readonly holds: PageHolds;
   readonly report: (error: AeronError) => void;
 }

@@ -9,7 +9,7 @@ import { type CapturedState, captureState, type EncodedState, isCheapToCapture }
 import { copiedState } from './copied-state.ts';
 import type { Checks } from './divergence/checks.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
-import type { HeldPages } from './page-keeper.ts';
+import type { HeldPages } from './page-holds.ts';
 import type { HostParts } from './parts.ts';
 import type { Copy } from './service-thread.ts';
 import type { Statistics } from './statistics/statistics.ts';
@@ -77,7 +77,7 @@ export class Snapshots {
     this.#begin();
     const state = this.#encode();
     this.#onTaken(logPosition, state);
-    const held = this.#p.pages.hold();
+    const held = this.#p.holds.hold(this.#p.upgrade.core);
     try {
       block(writeSnapshot(state.header, state.bytes, publication, held.pages), idleStrategy);
     } finally {
@@ -120,7 +120,7 @@ export class Snapshots {
   }
 
   #holdPages(): Page[] {
-    this.#held = this.#p.pages.hold();
+    this.#held = this.#p.holds.hold(this.#p.upgrade.core);
     return this.#held.pages;
   }
 
