@@ -29,8 +29,7 @@ const known = { limit: 0, uses: 0 };
 export const heap = {
   /** The bytes in the pages of tables. A copy loads them, but does not encode them. */
   streamedLength: 0,
-  /** The bytes of the shared memory for those pages, and the part of it that is free. */
-  sharedLength: 0,
+  /** The free bytes in the shared memory for those pages. */
   spareLength: 0,
   /**
    * The used share of the heap, or that of the machine or container if it is greater. It includes uncollected garbage. Byte
@@ -52,13 +51,11 @@ export const heap = {
   /**
    * Returns undefined if the machine or the container has the memory for a copy of this heap, and for its encoded data. Otherwise,
    * the system would kill the process, and the result has the numbers.
-   * @param sharesPages whether the copy loads no tables
+   * @param maxLength set for a copy that is known to need no more than so many bytes
    */
-  lackOfMemory(sharesPages: boolean): string | undefined {
+  lackOfMemory(maxLength: number = Infinity): string | undefined {
     const { heapUsed, arrayBuffers } = process.memoryUsage();
-    const { sharedLength, spareLength, streamedLength } = heap;
-    const spared = Math.max(streamedLength + 2 * spareLength, sharesPages ? 2 * sharedLength : 0);
-    const needed = 2 * (heapUsed + arrayBuffers) - spared;
+    const needed = Math.min(2 * (heapUsed + arrayBuffers - heap.spareLength) - heap.streamedLength, maxLength);
     const available = availableMemory();
     return available > needed
       ? undefined

@@ -50,10 +50,8 @@ describe('The memory limit of a process', () => {
     const usage = test.mock.method(process, 'memoryUsage', () => ({ arrayBuffers: 100 * MIB, heapUsed: 20 * MIB }));
     Object.assign(usage, { rss: () => 400 * MIB });
     assert.equal(heap.room, 100 * MIB);
-    assert.equal(heap.lackOfMemory(true), 'it needs about 240 MiB, and 100 MiB are free');
-    test.after(() => Object.assign(heap, { streamedLength: 0, sharedLength: 0 }));
-    Object.assign(heap, { streamedLength: 70 * MIB, sharedLength: 90 * MIB });
-    assert.equal(heap.lackOfMemory(false), 'it needs about 170 MiB, and 100 MiB are free');
-    assert.equal(heap.lackOfMemory(true), undefined);
+    assert.equal(heap.lackOfMemory(), 'it needs about 240 MiB, and 100 MiB are free');
+    assert.equal(heap.lackOfMemory(150 * MIB), 'it needs about 150 MiB, and 100 MiB are free');
+    assert.equal(heap.lackOfMemory(70 * MIB), undefined);
   });
 });

@@ -13,6 +13,7 @@ import type { Switch } from './switch/switch.ts';
 /** A page that calls have replaced exists three times: as it was, in the member, and in a copy that follows the log. */
 const REPLACED_SHARE = 1 / 32;
 const MIN_REPLACED_LENGTH = 16 * MIB;
+const THREAD_LENGTH = 64 * MIB;
 
 interface CopiedParts {
   readonly cluster: Cluster;
@@ -54,7 +55,9 @@ export class Copies {
   choose(forQuery?: LogEntry): Origin | string {
     const isInEntry = forQuery?.position === this.#p.cluster.logPosition;
     const isShared = this.#canShare;
-    const refusal = unguarded(() => this.#thread.lackOfMemory(isShared));
+    const refusal = unguarded(() =>
+      this.#thread.lackOfMemory(isShared ? sharingLength(this.#p.upgrade.core) : undefined),
+    );
     if (refusal !== undefined || !isShared) {
       return refusal ?? fromSnapshot(this.#thread);
     }
@@ -88,6 +91,12 @@ export class Copies {
     const isSettled = !isNew && phase !== 'migrated' && otherVersion === undefined;
     return this.#keeper !== undefined && core.state.tables.size > 0 && isSettled && isCheapToCapture(core);
   }
+}
+
+/** Estimates the memory of a copy that shares the pages: its thread, the rest of the state with its encoding, and an object per page. */
+function sharingLength({ dataLength, state }: ServiceCore): number {
+  const tablesLength = lengthOfTables(state.tables);
+  return THREAD_LENGTH + 4 * Math.max(0, dataLength - tablesLength) + tablesLength / 16;
 }
 
 function fromSnapshot(thread: ServiceThread): Origin {

@@ -97,6 +97,8 @@ export class KitService implements ClusteredService {
   #snapshots!: Snapshots;
   #pages: PageKeeper | undefined;
   #copies: Copies | undefined;
+  /** 1 if the last duty cycle has moved pages, which may end with a garbage collection. */
+  #pageWork: number = 0;
   #shared: SharedState | undefined;
   #expiry: Expiry | undefined;
   #stop: GracefulStop | undefined;
@@ -128,8 +130,8 @@ export class KitService implements ClusteredService {
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
         this.#expiry?.poll(nowNs);
-        const pageWork = unguarded(this.#pollPages);
-        return workCount + trialWork + pageWork + this.#leader.poll(nowNs);
+        this.#pageWork = unguarded(this.#pollPages);
+        return workCount + trialWork + this.#pageWork + this.#leader.poll(nowNs);
       };
     }
   }
@@ -319,7 +321,8 @@ export class KitService implements ClusteredService {
     this.#role = new Role(cluster, this.#options, members.given.length > 0);
     this.#statistics = this.#options.isReporting ? new Statistics(program, cluster, members) : undefined;
     const isExpected = (title: string, elapsedNs: number) =>
-      title.startsWith(ACTIVATING) && elapsedNs < ACTIVATION_BUDGET_NS;
+      (title.startsWith(ACTIVATING) || (title === 'doBackgroundWork' && this.#pageWork > 0)) &&
+      elapsedNs < ACTIVATION_BUDGET_NS;
     const names = {
       isExpected,
       service: `service '${program.name}'`,

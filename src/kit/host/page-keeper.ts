@@ -58,7 +58,7 @@ export class PageKeeper {
     const pass = this.#pass ?? this.#run(arena);
     this.#pass = undefined; // It cannot continue after an error.
     this.#pass = pass.next().done ? undefined : pass;
-    this.#report(arena);
+    this.#heap.spareLength = arena.length - arena.usedLength;
     return 1;
   }
 
@@ -133,10 +133,5 @@ export class PageKeeper {
 
   get #stores(): TableStore[] {
     return [...this.#upgrade.core.state.tables.values()];
-  }
-
-  #report({ length, usedLength }: PageArena): void {
-    this.#heap.sharedLength = length;
-    this.#heap.spareLength = length - usedLength;
   }
 }

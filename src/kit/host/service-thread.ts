@@ -34,8 +34,11 @@ export interface ServiceThread {
    */
   openCopy(isBackground?: boolean, start?: CopyStart): Copy;
   readonly sharesPages?: boolean;
-  /** Returns undefined if the machine has the memory for a copy, and otherwise the numbers. */
-  lackOfMemory(sharesPages: boolean): string | undefined;
+  /**
+   * Returns undefined if the machine has the memory for a copy, and otherwise the numbers.
+   * @param maxLength the bytes that a copy of shared pages needs
+   */
+  lackOfMemory(maxLength?: number): string | undefined;
   /** Whether its copies cannot stay at the position of a query, so that clients must not let commands overtake one. */
   readonly answersFromLaterState?: boolean;
   readonly heap: Heap;

@@ -102,7 +102,7 @@ export class Snapshots {
       !this.isUrgent &&
       !isFreshlyMigrated &&
       thread !== undefined &&
-      thread.lackOfMemory(false) === undefined;
+      thread.lackOfMemory() === undefined;
     if (this.isCheaperThanReplay || (state.tables.size > 0 && (isCheapToCapture(upgrade.core) || !hasCopy))) {
       this.#begin();
       return this.#byItself(cluster.logPosition, captureState(upgrade.core), this.#holdPages());

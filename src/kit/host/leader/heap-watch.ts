@@ -24,8 +24,7 @@ export interface Heap {
   readonly limit?: number;
   /** The bytes of tables, which `HeapWatch` keeps up to date. */
   streamedLength?: number;
-  /** The bytes of the arena and of its free slots, which `PageKeeper` keeps up to date. */
-  sharedLength?: number;
+  /** The bytes of the arena's free slots, which `PageKeeper` keeps up to date. */
   spareLength?: number;
   collect(): void;
   trim?(): void;
