@@ -88,7 +88,7 @@ export class Scan extends ViewIterator<Row> {
   take(most: number, isUnread: boolean = false): Row[] {
     const { store, range, read } = this;
     const wanted = Math.min(most, range.limit - this.taken);
-    const rows = NO_ROWS.slice();
+    const rows: Row[] = most === 1 ? NO_ROWS.slice() : [];
     this.access.check();
     if (wanted > 0 && this.revision !== store.revision) {
       this.locate();

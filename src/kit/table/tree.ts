@@ -213,7 +213,14 @@ export class Tree {
         return;
       }
       if (slot >= 0) {
+        const pageCount = group.pages.length;
         this.remove(place);
+        if (group.pages.length === pageCount) {
+          // Without a merge, the new entry belongs where the old one was, which saves a search.
+          place.page = group.pages[pageIndex]!;
+          place.slot = ~slot;
+          this.found = key;
+        }
       } else if (page !== EMPTY && length > page.free) {
         this.split(place, key, length);
       } else {
