@@ -2,7 +2,7 @@ import { AeronError, KIB, messageOf, type Procedure } from '../../agrona/interna
 import { checkEncoded, encodeInSteps, hashOf } from '../encoding/mod.ts';
 import { describeTables, lengthOfTables } from '../table/mod.ts';
 import type { ServiceCore } from './machine/service-core.ts';
-import { encodeSnapshot, type SnapshotHeader, snapshotOfCore } from './machine/snapshot.ts';
+import { type SnapshotHeader, snapshotOfCore } from './machine/snapshot.ts';
 
 /**
  * The data besides tables that a member encodes itself while calls wait, at about 30 ms per MiB. A copy would load all tables
@@ -37,15 +37,14 @@ export function isCheapToCapture({ state, dataLength, keys, timers }: ServiceCor
   return dataLength - tablesLength - spared <= Math.max(MAX_OWN_LENGTH, MAX_OWN_SHARE * tablesLength);
 }
 
-/** Captures everything but the pages of tables. The bytes are those of `checkedState`. @throws as that, also from the steps */
+/** Captures everything but the pages of tables. The bytes are those of `encodeSnapshot`. @throws as `checkedState`, also from the steps */
 export function captureState(core: ServiceCore): CapturedState {
   const bytes = encodeInSteps(snapshotOfCore(core), 'timers', (part) => checkLoadable(core, part));
   return { ...describe(core), bytes };
 }
 
-/** Encodes everything but the pages of tables. @throws AeronError INVALID_SNAPSHOT, which only makes the snapshot fail */
-export function checkedState(core: ServiceCore): EncodedState {
-  const bytes = encodeSnapshot(core);
+/** Describes the result of `encodeSnapshot`. @throws AeronError INVALID_SNAPSHOT, which only makes the snapshot fail */
+export function checkedState(core: ServiceCore, bytes: Uint8Array): EncodedState {
   checkLoadable(core, bytes);
   return { ...describe(core), bytes, tablesHash: hashOf(describeTables(core.state.tables), 0) };
 }

@@ -296,7 +296,7 @@ export class KitService implements ClusteredService {
       return this.#checks.proof;
     }
     if (asked === WHOLE_STATE) {
-      return checkedState(this.core);
+      return checkedState(this.core, this.replicated);
     }
     if ('trialOf' in asked) {
       return guarded('migrate', () => this.upgrade.try(asked.trialOf, asked.areRowsChecked))();
