@@ -10,6 +10,13 @@ export const SERVICE_OPTIONS = defineOptions({
       'needs.',
   }),
   ...SERVICE_CONTEXT_OPTIONS,
+  maxReplayNs: Option.duration({
+    property: 'aeron.cluster.service.max.replay',
+    default: 0,
+    description:
+      'Lets a snapshot that `snapshotLogLength` asks for wait until the log is as long as the last snapshot, but only while the ' +
+      'service has spent less than this time on that log, and the disk has room; 0 for never. Upstream has no such option.',
+  }),
 });
 
 /** The options that a user gives to `ClusteredServiceContainer.launch`. */

@@ -136,13 +136,6 @@ export const SERVICE_CONTEXT_OPTIONS = defineOptions({
       'Duty cycles that take longer are counted. Many of them mean that a callback of the service does too much at ' +
       'once.',
   }),
-  maxReplayNs: Option.duration({
-    property: 'aeron.cluster.service.max.replay',
-    default: 0,
-    description:
-      'Lets a snapshot that `snapshotLogLength` asks for wait until the log is as long as the last snapshot, but only while the ' +
-      'service has spent less than this time on that log, and the disk has room; 0 for never. Upstream has no such option.',
-  }),
   handlerBudgetNs: Option.duration({
     property: 'aeron.cluster.service.handler.budget',
     default: SECOND_NS / 10,
