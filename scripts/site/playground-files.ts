@@ -79,6 +79,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'host/page-keeper.ts': ['PageKeeper'],
   'host/captured-state.ts': ['isCheapToCapture', 'captureState'],
   'table/page-arena.ts': ['PageArena', 'borrowPages'],
+  'snapshots/later-snapshot.ts': ['LaterSnapshot'],
   'snapshots/snapshot-deferral.ts': ['SnapshotDeferral'],
   'leader/heap-watch.ts': ['HeapWatch'],
   'leader/expiry.ts': ['Expiry'],
