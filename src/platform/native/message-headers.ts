@@ -91,7 +91,11 @@ export class MessageHeaders {
 
   /** Gives a message the address that all share; with length 0 it goes to the peer of a connected socket. */
   setSharedName(index: number, length: number): void {
-    this.#setPointer(index * HEADER_WORDS, length === 0 ? 0 : this.nameAddress);
+    // Not by `#setPointer`, for the reason given at `setBuffer`.
+    const address = length === 0 ? 0 : this.nameAddress;
+    const low = address >>> 0;
+    this.words[index * HEADER_WORDS] = low;
+    this.words[index * HEADER_WORDS + 1] = (address - low) / TWO_TO_32;
     this.setNameLength(index, length);
   }
 
