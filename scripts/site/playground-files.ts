@@ -78,7 +78,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'host/copies.ts': ['Copies'],
   'host/page-keeper.ts': ['PageKeeper'],
   'host/captured-state.ts': ['isCheapToCapture', 'captureState'],
-  'table/page-arena.ts': ['PageArena', 'borrowPages'],
+  'table/page-arena.ts': ['PageArena', 'PageSlabs', 'borrowPages'],
   'snapshots/later-snapshot.ts': ['LaterSnapshot'],
   'snapshots/snapshot-deferral.ts': ['SnapshotDeferral'],
   'leader/heap-watch.ts': ['HeapWatch'],

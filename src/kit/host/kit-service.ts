@@ -14,7 +14,7 @@ import {
 import { guarded, inTimeZone, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
-import { borrowPages } from '../table/mod.ts';
+import { borrowPages, PageSlabs } from '../table/mod.ts';
 import { checkedState } from './captured-state.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
 import { type AnswerTo, type CopyRequest, PROOF, WHOLE_STATE } from './copied-state.ts';
@@ -172,9 +172,10 @@ export class KitService implements ClusteredService {
       return;
     }
     const shared = this.#shared;
+    const home = this.#role.name === 'viewer' ? new PageSlabs() : this.#pages?.arena;
     const { header, bytes, pages } = shared
       ? { ...shared, pages: borrowPages(shared.pages) }
-      : readSnapshot(snapshotImage, cluster.idleStrategy, this.#pages?.arena);
+      : readSnapshot(snapshotImage, cluster.idleStrategy, home);
     this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease), pages);
     if (shared?.started !== undefined) {
       this.core.continueEntry(shared.started);

@@ -19,7 +19,7 @@ export { declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { END } from './keys.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
-export { borrowPages, PageArena, type SharedPages, sharePages } from './page-arena.ts';
+export { borrowPages, PageArena, type PageHome, PageSlabs, type SharedPages, sharePages } from './page-arena.ts';
 export type { Span } from './range.ts';
 export type { Row } from './row-codec.ts';
 export { checkStoredRow } from './row-schema.ts';

@@ -18,13 +18,36 @@ export interface SharedPages {
   readonly places: Uint32Array;
 }
 
+/** Takes the pages of a snapshot. */
+export interface PageHome {
+  /** Returns a page with a copy of the bytes. */
+  adopt(page: Page): Page;
+}
+
+/** Packs pages into a few long buffers, each of which is freed with its last page. That suits a state that changes little. */
+export class PageSlabs implements PageHome {
+  #slab: ArrayBuffer = new ArrayBuffer(0);
+  #usedLength: number = 0;
+
+  adopt({ bytes }: Page): Page {
+    if (this.#usedLength + bytes.length > this.#slab.byteLength) {
+      this.#slab = new ArrayBuffer(Math.min(Math.max(2 * this.#slab.byteLength, MIN_CHUNK_LENGTH), MAX_CHUNK_LENGTH));
+      this.#usedLength = 0;
+    }
+    const copy = new Uint8Array(this.#slab, this.#usedLength, bytes.length);
+    copy.set(bytes);
+    this.#usedLength += bytes.length;
+    return new Page(copy);
+  }
+}
+
 /**
  * Keeps pages in memory that other threads can read. Only one thread uses an arena.
  *
  * Trees create their pages outside it, where the garbage collector frees them, and `adopt` moves in those that last. A slot is
  * freed by `sweep`, whose caller names all pages that are in use. Counting holders would not do: migrations abandon whole trees.
  */
-export class PageArena {
+export class PageArena implements PageHome {
   /** The bytes of all chunks. */
   length: number = 0;
   /** The bytes of the slots that have a page. */

@@ -13,7 +13,7 @@ import {
   SnapshotPageEncoder,
 } from '../../codecs/mod.ts';
 import { decode, encode } from '../../encoding/mod.ts';
-import { MAX_PAGE_LENGTH, Page, type PageArena } from '../../table/mod.ts';
+import { MAX_PAGE_LENGTH, Page, type PageHome } from '../../table/mod.ts';
 import { damaged, type SnapshotHeader } from './snapshot.ts';
 
 const CHUNK_LENGTH = 32 * 1024;
@@ -94,11 +94,11 @@ export function* writeSnapshot(
 
 /**
  * Reads a snapshot that was written by `writeSnapshot`.
- * @param arena receives its pages
+ * @param home receives its pages. Without one, each has a buffer of its own, which takes twice as long.
  * @throws AeronError INVALID_SNAPSHOT
  */
-export function readSnapshot(image: Image, idleStrategy: IdleStrategy, arena?: PageArena): StoredSnapshot {
-  const reader = new SnapshotReader(arena);
+export function readSnapshot(image: Image, idleStrategy: IdleStrategy, home?: PageHome): StoredSnapshot {
+  const reader = new SnapshotReader(home);
   const assembler = new FragmentAssembler((buffer, offset, length) => reader.onMessage(buffer, offset, length));
   while (!image.isEndOfStream && !image.isClosed) {
     idleStrategy.idle(image.poll(assembler.onFragment, FRAGMENTS));
@@ -144,10 +144,13 @@ class SnapshotReader {
   #length = 0;
   #checksum = 0;
   #isComplete = false;
-  readonly #arena: PageArena | undefined;
+  readonly #home: PageHome | undefined;
+  /** Holds each page until its home has copied it. */
+  readonly #scratch: Uint8Array | undefined;
 
-  constructor(arena?: PageArena) {
-    this.#arena = arena;
+  constructor(home?: PageHome) {
+    this.#home = home;
+    this.#scratch = home && new Uint8Array(MAX_PAGE_LENGTH);
   }
 
   get stateBeforePages(): Uint8Array | undefined {
@@ -195,7 +198,7 @@ class SnapshotReader {
   #onPiece(piece: SnapshotPageDecoder): void {
     const [length, offset] = [piece.pageLength(), piece.pageOffset()];
     if (offset === 0 && length <= MAX_PAGE_LENGTH) {
-      this.#page = new Uint8Array(length);
+      this.#page = this.#scratch?.subarray(0, length).fill(0) ?? new Uint8Array(length);
     }
     const page = this.#page;
     if (page?.length !== length || offset + piece.payloadLength() > length) {
@@ -210,7 +213,7 @@ class SnapshotReader {
       } catch (cause) {
         throw damaged(messageOf(cause), cause);
       }
-      this.#pages.push(this.#arena?.adopt(loaded) ?? loaded);
+      this.#pages.push(this.#home?.adopt(loaded) ?? loaded);
     }
   }
 
