@@ -154,6 +154,8 @@
     <field name="nextHash" id="10" type="uint32" sinceVersion="2" description="The hash of the definition of that version"/>
     <field name="runtime" id="11" type="uint32" sinceVersion="2"
            description="The system, processor and version of Node.js of the member, for messages only; 0 or missing if not known"/>
+    <field name="conversion" id="12" type="uint32" sinceVersion="2"
+           description="How far the member has converted the tables of a deploy: 1 plus the percentage, 101 when ready, 255 after a failure; otherwise 0 or missing"/>
   </sbe:message>
 
   <sbe:message name="UseFormat" id="11" sinceVersion="2"

@@ -31,6 +31,8 @@ export const heap = {
   streamedLength: 0,
   /** The free bytes in the shared memory for those pages. */
   spareLength: 0,
+  /** The bytes in the pages of tables that a deploy is converting. They use the room that is kept for a snapshot. */
+  convertedLength: 0,
   /**
    * The used share of the heap, or that of the machine or container if it is greater. It includes uncollected garbage. Byte
    * arrays are outside the heap, and count only for the latter.
@@ -41,7 +43,8 @@ export const heap = {
     youngLength = Math.max(youngLength, 1.5 * (newSpace?.space_size ?? 0));
     const { used_heap_size } = getHeapStatistics();
     // A snapshot needs a fraction of the heap, and the byte arrays once more: those of tables if calls change them meanwhile.
-    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * (process.memoryUsage().arrayBuffers - heap.spareLength);
+    const arrayLength = process.memoryUsage().arrayBuffers - heap.spareLength - heap.convertedLength;
+    const needed = BASE_LENGTH + 1.25 * used_heap_size + 2 * arrayLength;
     return Math.max(used_heap_size / heap.limit, needed / memoryLimit());
   },
   /** The size of the heap for long-lived objects, in bytes. */

@@ -4,7 +4,7 @@ import * as T from './types.ts';
 
 /** What the service of one member has done up to a position of the log. The first one is from the service of the leader; members answer it through sessions of their own */
 export class DigestEncoder {
-  static readonly BLOCK_LENGTH = 56;
+  static readonly BLOCK_LENGTH = 60;
   static readonly TEMPLATE_ID = 10;
   static readonly SCHEMA_ID = 211;
   static readonly SCHEMA_VERSION = 2;
@@ -15,13 +15,13 @@ export class DigestEncoder {
   wrap(buffer: SbeBuffer, offset: number): DigestEncoder {
     this.buffer = buffer;
     this.offset = offset;
-    this.limit = offset + 56;
+    this.limit = offset + 60;
     return this;
   }
 
   /** Writes the message header at `offset`, and wraps the message after it. */
   wrapAndApplyHeader(buffer: SbeBuffer, offset: number, header: T.MessageHeaderEncoder): DigestEncoder {
-    header.wrap(buffer, offset).blockLength(56).templateId(10).schemaId(211).version(2);
+    header.wrap(buffer, offset).blockLength(60).templateId(10).schemaId(211).version(2);
     return this.wrap(buffer, offset + T.MessageHeaderEncoder.ENCODED_LENGTH);
   }
 
@@ -105,11 +105,20 @@ export class DigestEncoder {
     this.buffer.view.setUint32(this.offset + 52, value, true);
     return this;
   }
+
+  /** The null value. */
+  static readonly CONVERSION_NULL = 4294967295;
+
+  /** How far the member has converted the tables of a deploy: 1 plus the percentage, 101 when ready, 255 after a failure; otherwise 0 or missing */
+  conversion(value: number): DigestEncoder {
+    this.buffer.view.setUint32(this.offset + 56, value, true);
+    return this;
+  }
 }
 
 /** What the service of one member has done up to a position of the log. The first one is from the service of the leader; members answer it through sessions of their own */
 export class DigestDecoder {
-  static readonly BLOCK_LENGTH = 56;
+  static readonly BLOCK_LENGTH = 60;
   static readonly TEMPLATE_ID = 10;
   static readonly SCHEMA_ID = 211;
   static readonly SCHEMA_VERSION = 2;
@@ -215,5 +224,16 @@ export class DigestDecoder {
       return DigestDecoder.RUNTIME_NULL;
     }
     return this.buffer.view.getUint32(this.offset + 52, true);
+  }
+
+  /** The null value. */
+  static readonly CONVERSION_NULL = 4294967295;
+
+  /** How far the member has converted the tables of a deploy: 1 plus the percentage, 101 when ready, 255 after a failure; otherwise 0 or missing */
+  conversion(): number {
+    if (this.actingVersion < 2) {
+      return DigestDecoder.CONVERSION_NULL;
+    }
+    return this.buffer.view.getUint32(this.offset + 56, true);
   }
 }

@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { checkNames } from '../../platform/options/mod.ts';
 import { ACCESS_NAMES } from './access.ts';
+import { rowStepOf } from './row-steps.ts';
 import type { AnyService } from './service.ts';
 
 /**
@@ -50,6 +51,12 @@ export function checkDefinition(service: AnyService): void {
       isStep,
       `migrate[${key}] of ${who} is not a step to version ${version}; ${Number(key) >= version ? `set version: ${Number(key) + 1}` : `use functions for versions from 1 to ${version - 1}`}`,
     );
+    for (const [field, convert] of Object.entries(rowStepOf(step) ?? {})) {
+      check(
+        typeof convert === 'function' && convert.constructor.name === 'Function',
+        `migrate[${key}].${field} of ${who} is not a synchronous function; write ${field}: (row) => ({ ...row, ... })`,
+      );
+    }
   }
   check(
     service.user === undefined || typeof service.user?.['~standard']?.validate === 'function',

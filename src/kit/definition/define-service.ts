@@ -12,6 +12,7 @@ import type {
   Validator,
   WithOptionalLog,
 } from './handler.ts';
+import { withRowSteps } from './row-steps.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
 import { withRowsQueries } from './table-topic.ts';
 import type { Topic } from './topic.ts';
@@ -173,9 +174,9 @@ export function defineService<
     topics: {},
     effects: {},
     outcomes: {},
-    migrate: {},
     hidden: [],
     ...definition,
+    migrate: withRowSteps(definition.migrate ?? {}),
     limits: { ...DEFAULT_LIMITS, ...definition.limits },
   };
   checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');

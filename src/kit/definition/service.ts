@@ -44,7 +44,8 @@ export interface Definition<
   readonly outcomes?: Outcomes;
   /**
    * Migrations for the state of older versions: `migrate[1]` converts the state of version 1 to that of version 2, and so on. A
-   * step returns the new state, or changes the given one in place. Versions that did not change the state need no step.
+   * step such as `{ orders: (row) => newRow }` converts the rows of tables while calls continue. A function gets the whole state,
+   * and returns the new one or changes it in place, while calls wait. Versions that did not change the state need no step.
    */
   readonly migrate?: Steps<NoInfer<State>, Version>;
   /**
@@ -73,9 +74,30 @@ export interface Definition<
 
 /** The migration steps up to a version. The last step returns the current type of the state. */
 type Steps<State, Version extends number> = number extends Version
-  ? { readonly [version: number]: (state: never) => unknown }
-  : // biome-ignore lint/suspicious/noConfusingVoidType: a step that changes its parameter returns nothing
-    { readonly [Step in Before<Version>]?: (state: never) => Step extends Last<Version> ? State | void : unknown };
+  ? { readonly [version: number]: ((state: never) => unknown) | EarlierRowStep }
+  : {
+      readonly [Step in Before<Version>]?: Step extends Last<Version>
+        ? // biome-ignore lint/suspicious/noConfusingVoidType: a step that changes its parameter returns nothing
+          ((state: never) => State | void) | LastRowStep<State>
+        : ((state: never) => unknown) | EarlierRowStep;
+    };
+
+// biome-ignore lint/suspicious/noExplicitAny: the old rows have no declaration any more, unless the step gives them a type
+type RowFunction<Result> = (row: any) => Result;
+
+type EarlierRowStep = { readonly [table: string]: RowFunction<object> };
+
+type TableFields<State> = {
+  [Field in keyof State]: State[Field] extends { insert(row: never): unknown } ? Field : never;
+}[keyof State];
+
+type LastRowStep<State> = [TableFields<State>] extends [never]
+  ? never
+  : {
+      readonly [Field in TableFields<State>]?: State[Field] extends { insert(row: infer Input): unknown }
+        ? RowFunction<Input>
+        : never;
+    } & EarlierRowStep;
 
 /** All versions before a version, counted by the length of a tuple type. */
 type Before<Version extends number, Counted extends 0[] = [0]> = Counted['length'] extends Version

@@ -75,6 +75,8 @@ const FIRST_FORMATS = {
   waitingTimers: 9,
   /** Looking up a key that is too long, NaN or an invalid date finds no row, and a bound may have any length. */
   unstorableKeys: 9,
+  /** A deploy names the tables that get their defaults or are converted early, and has a progress. Snapshots contain both. */
+  tablePlans: 9,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;

@@ -4,10 +4,11 @@ import type { Page } from '../table/mod.ts';
 import type { EncodedState } from './captured-state.ts';
 import type { Proof } from './divergence/checks.ts';
 import type { CopyQuestion } from './leader/slow-queries.ts';
-import type { DeployFailure } from './machine/releases.ts';
+import type { DeployFailure, TablePlan } from './machine/releases.ts';
 import { writeSnapshot } from './machine/snapshot-stream.ts';
 import type { PageQuestion } from './machine/topics.ts';
 import type { Copy } from './service-thread.ts';
+import type { Findings, TrialProgress } from './switch/trial-run.ts';
 
 /** The question to a copy of a service for its whole state. */
 export const WHOLE_STATE = 'the whole state';
@@ -15,21 +16,24 @@ export const WHOLE_STATE = 'the whole state';
 /** The question to the copy of a standby how far its state is confirmed. */
 export const PROOF = 'the proof';
 
+/** The last question to the copy of a trial. */
+export const FINDINGS = 'the findings';
+
 /** The question to a copy of a service whether the next code can take over. It answers why not, or with undefined. */
 interface TrialQuestion {
   /** The id of a deploy; undefined for the next definition. */
   readonly trialOf: number | undefined;
   /** See `Switch.try`. */
-  readonly areRowsChecked?: true;
+  readonly checked?: TablePlan | undefined;
 }
 
-/** After a trial, asks the same copy to check further rows. It answers with a failure, or with whether it has finished. */
+/** After a trial, asks the same copy to check further rows. */
 interface RowsQuestion {
   readonly pagesToCheck: number;
 }
 
 export type CopyRequest =
-  typeof PROOF | typeof WHOLE_STATE | TrialQuestion | RowsQuestion | CopyQuestion | PageQuestion;
+  typeof PROOF | typeof WHOLE_STATE | typeof FINDINGS | TrialQuestion | RowsQuestion | CopyQuestion | PageQuestion;
 export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
   ? EncodedState
   : Asked extends typeof PROOF
@@ -37,8 +41,10 @@ export type AnswerTo<Asked> = Asked extends typeof WHOLE_STATE
     : Asked extends TrialQuestion
       ? DeployFailure | undefined
       : Asked extends RowsQuestion
-        ? DeployFailure | boolean
-        : Uint8Array;
+        ? TrialProgress
+        : Asked extends typeof FINDINGS
+          ? Findings
+          : Uint8Array;
 
 /**
  * Asks a copy for an answer at a log position. Returns undefined if it takes too long, not counting the time to get there.

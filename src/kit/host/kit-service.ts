@@ -17,7 +17,7 @@ import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
 import { borrowPages, PageSlabs } from '../table/mod.ts';
 import { checkedState } from './captured-state.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
-import { type AnswerTo, type CopyRequest, PROOF, WHOLE_STATE } from './copied-state.ts';
+import { type AnswerTo, type CopyRequest, FINDINGS, PROOF, WHOLE_STATE } from './copied-state.ts';
 import { Copies } from './copies.ts';
 import { Checks, type VerificationOptions } from './divergence/checks.ts';
 import { KnownMembers } from './divergence/known-members.ts';
@@ -48,7 +48,7 @@ import { Coordinator } from './switch/coordinator.ts';
 import { type SwitchEvent, switchEventOf } from './switch/entries.ts';
 import { ReleaseCode } from './switch/release-code.ts';
 import type { ReleaseSource } from './switch/release-source.ts';
-import { ACTIVATING, Switch } from './switch/switch.ts';
+import { ACTIVATING, Switch, TRYING } from './switch/switch.ts';
 
 /** Loading a release with a few libraries takes longer than a handler may. */
 const ACTIVATION_BUDGET_NS = 2e9;
@@ -97,8 +97,8 @@ export class KitService implements ClusteredService {
   #snapshots!: Snapshots;
   #pages: PageKeeper | undefined;
   #copies: Copies | undefined;
-  /** 1 if the last duty cycle has moved pages, which may end with a garbage collection. */
-  #pageWork: number = 0;
+  /** Not 0 if the last duty cycle has worked for a deploy or moved pages. That may load a release, or collect garbage. */
+  #longWork: number = 0;
   #shared: SharedState | undefined;
   #expiry: Expiry | undefined;
   #stop: GracefulStop | undefined;
@@ -130,8 +130,8 @@ export class KitService implements ClusteredService {
         this.#snapshots.poll();
         this.#stop?.poll(nowNs);
         this.#expiry?.poll(nowNs);
-        this.#pageWork = unguarded(this.#pollPages);
-        return workCount + trialWork + this.#pageWork + this.#leader.poll(nowNs);
+        this.#longWork = trialWork + unguarded(this.#pollPages);
+        return workCount + this.#longWork + this.#leader.poll(nowNs);
       };
     }
   }
@@ -165,7 +165,10 @@ export class KitService implements ClusteredService {
   onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
     this.#assemble(cluster);
     if (this.#options.isReporting) {
-      restWhen(cluster, () => this.#leader.isAtRest && this.#checks.watch?.isAtRest !== false);
+      restWhen(
+        cluster,
+        () => this.#leader.isAtRest && this.upgrade.conversions === undefined && this.#checks.watch?.isAtRest !== false,
+      );
     }
     if (snapshotImage === undefined) {
       this.upgrade.startEmpty();
@@ -226,6 +229,7 @@ export class KitService implements ClusteredService {
         entry,
         this.#coordinator.agreement?.next,
         this.#coordinator.needsFormats(entry.nowMs),
+        this.#coordinator.conversionState,
       );
       this.core.releases.expire(entry.nowMs);
       this.#coordinator.agreement?.onCheck(entry.position);
@@ -299,8 +303,11 @@ export class KitService implements ClusteredService {
     if (asked === WHOLE_STATE) {
       return checkedState(this.core, this.replicated);
     }
+    if (asked === FINDINGS) {
+      return this.upgrade.findings;
+    }
     if ('trialOf' in asked) {
-      return guarded('migrate', () => this.upgrade.try(asked.trialOf, asked.areRowsChecked))();
+      return guarded('migrate', () => this.upgrade.try(asked.trialOf, asked.checked))();
     }
     if ('pagesToCheck' in asked) {
       return this.upgrade.checkRows(asked.pagesToCheck);
@@ -322,7 +329,9 @@ export class KitService implements ClusteredService {
     this.#role = new Role(cluster, this.#options, members.given.length > 0);
     this.#statistics = this.#options.isReporting ? new Statistics(program, cluster, members) : undefined;
     const isExpected = (title: string, elapsedNs: number) =>
-      (title.startsWith(ACTIVATING) || (title === 'doBackgroundWork' && this.#pageWork > 0)) &&
+      (title.startsWith(ACTIVATING) ||
+        title.startsWith(TRYING) ||
+        (title === 'doBackgroundWork' && this.#longWork > 0)) &&
       elapsedNs < ACTIVATION_BUDGET_NS;
     const names = {
       isExpected,
@@ -345,13 +354,15 @@ export class KitService implements ClusteredService {
       this.#coordinator.reset();
     };
     const mayStay = this.#role.name === 'viewer';
-    this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore });
+    const idle = (): void => cluster.idleStrategy.idle(1);
+    this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore, idle });
     const [thread, upgrade] = [this.#thread, this.upgrade];
     const holds = new PageHolds();
+    const heap = this.#options.heap ?? thread?.heap;
     const pages = thread?.sharesPages ? new PageKeeper(upgrade, holds, thread.heap) : undefined;
     const copies = thread && new Copies({ cluster, upgrade }, thread, pages);
     [this.#pages, this.#copies] = [pages, copies];
-    const parts = { program, cluster, members, report, role: this.#role, upgrade, thread, copies, holds };
+    const parts = { program, cluster, members, report, role: this.#role, upgrade, thread, copies, holds, heap };
     this.#leader = new Leader(parts, this.#options.heap, this.#options.watchdog);
     if (this.#options.pauseCount !== undefined) {
       const { egress } = this.#leader;
@@ -448,8 +459,8 @@ export class KitService implements ClusteredService {
     const versionInLog = active && table.files.has(active.hash) ? active.version : undefined;
     this.#coordinator.apply(event, entry);
     if (this.core !== core) {
-      // A snapshot spares the next start a migration, and code that is not in the log.
-      const isCheapToReplay = prepared?.isFirst || versionInLog === this.version;
+      // A snapshot spares the next start a migration, a conversion, and code that is not in the log.
+      const isCheapToReplay = prepared?.isFirst || (versionInLog === this.version && !prepared?.plan?.early.length);
       this.#snapshots.isDue ||= this.#role.proposesCode && !isCheapToReplay;
       this.#checks.changedAt = entry.position;
     }

@@ -3,6 +3,7 @@ import type { Cluster } from '../../cluster/service/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
 import type { Copies } from './copies.ts';
 import type { KnownMembers } from './divergence/known-members.ts';
+import type { Heap } from './leader/heap-watch.ts';
 import type { PageHolds } from './page-holds.ts';
 import type { Role } from './roles.ts';
 import type { ServiceThread } from './service-thread.ts';
@@ -20,5 +21,6 @@ export interface HostParts {
   /** Set if `thread` is. */
   readonly copies: Copies | undefined;
   readonly holds: PageHolds;
+  readonly heap: Heap | undefined;
   readonly report: (error: AeronError) => void;
 }

@@ -123,6 +123,7 @@ class CallAccess implements TableAccess {
         store.written.add(change.after.keys[0]!);
       }
     }
+    store.conversion?.onWrite((change.after ?? change.before)!.keys[0]!, change.before?.bytes);
     transaction.unappliedWrites++;
     node.note(change);
     store.apply(change);

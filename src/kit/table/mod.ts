@@ -9,12 +9,21 @@
  *     row-schema.ts        validation, with zod-shortcut.ts, zod-tests.ts and same-schema.ts
  *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
  *     page-arena.ts        pages in memory that other threads can read
+ *     conversion.ts        builds the next version of a table while calls write to it, with shape-order.ts
  *     differences.ts       the rows in which two tables differ
  *     state-tables.ts      copying, storing and redefining the tables of a state
  *
  * `kit/state` adds transactions and live queries. Nothing that members compare or count depends on the layout of pages.
  */
 export type { Change, Version } from './change.ts';
+export {
+  needsConversion,
+  type PairObserver,
+  type RowConverter,
+  rewritesRows,
+  type TableChange,
+  TableConversion,
+} from './conversion.ts';
 export { declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { END } from './keys.ts';
@@ -22,7 +31,7 @@ export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export { borrowPages, PageArena, type PageHome, PageSlabs, type SharedPages, sharePages } from './page-arena.ts';
 export type { Span } from './range.ts';
 export type { Row } from './row-codec.ts';
-export { checkStoredRow } from './row-schema.ts';
+export { checkStoredRow, filledRow } from './row-schema.ts';
 export { acceptsSameRows } from './same-schema.ts';
 export type { TableAccess } from './scan.ts';
 export {
@@ -32,6 +41,7 @@ export {
   lengthOfTables,
   loadTables,
   mapTables,
+  misfitKey,
   type StoredTable,
   storeOf,
   type Tables,
@@ -39,7 +49,7 @@ export {
   withDeclaredTables,
   withOpenTables,
 } from './state-tables.ts';
-export { type Index, TableStore } from './store.ts';
+export { type Index, type IndexSpec, TableStore } from './store.ts';
 export { table } from './table.ts';
 export { Place } from './tree.ts';
 export type { Table, TableIndex, TablePage, TableRemovals } from './types.ts';

@@ -24,7 +24,7 @@ export interface EncodedFields extends Fields {
   readonly bytes: Uint8Array;
 }
 
-const MAX_SHAPES = 255;
+export const MAX_SHAPES = 255;
 const MAX_SHAPE_LENGTH = 2048;
 /** Rows of further shapes are stored as the only field of this one, with their names. */
 const WRAPPER: Shape = ['row'];

@@ -130,6 +130,45 @@ export function checkStoredRow(
   }
 }
 
+/**
+ * Returns a stored row with the fields that its schema adds, at any depth; the row itself if there are none.
+ * @throws as `checkStoredRow`, if the schema also changes or drops a value
+ */
+export function filledRow(schema: RowSchema | undefined, row: Row, title: string): Row {
+  const output = outputOf(schema, { ...row }, title);
+  const keepsValues = hasValuesOf(output, row);
+  if (keepsValues && hasValuesOf(row, output)) {
+    return row;
+  }
+  // The second form makes the error name the lost field, and not an added one.
+  const filled = keepsValues ? output : { ...output, ...row };
+  checkStoredRow(schema, filled, title);
+  return filled;
+}
+
+function hasValuesOf(value: unknown, stored: unknown): boolean {
+  if (stored === undefined || Object.is(value, stored)) {
+    return true;
+  }
+  if (Array.isArray(stored)) {
+    return (
+      Array.isArray(value) && value.length === stored.length && stored.every((each, i) => hasValuesOf(value[i], each))
+    );
+  }
+  if (isRow(stored)) {
+    if (!isRow(value)) {
+      return false;
+    }
+    for (const name in stored) {
+      if (value[name] !== stored[name] && !hasValuesOf(value[name], stored[name])) {
+        return false;
+      }
+    }
+    return true;
+  }
+  return isObject(stored) && isObject(value) && unorderedHashOf(value, 0) === unorderedHashOf(stored, 0);
+}
+
 export function invalidRow(title: string, problem: string): AeronError {
   return new AeronError('INVALID_ROW', `invalid row for ${title}: ${problem.slice(0, MAX_ISSUE_LENGTH)}`);
 }

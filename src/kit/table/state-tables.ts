@@ -81,6 +81,7 @@ export function withOpenTables(state: unknown): unknown {
  * Gives the tables of a state the schemas, keys and indexes that an initial state declares.
  * @param isOwned whether nothing else uses the tables of `state`, so that their pages need no copy at the next write
  * @param hidden the fields whose values no error may name
+ * @param convert returns the table for the next code, or undefined if it only needs the declared schema, key and indexes
  * @throws AeronError STATE_MISMATCH
  */
 export function withDeclaredTables(
@@ -88,11 +89,16 @@ export function withDeclaredTables(
   initial: unknown,
   isOwned: boolean = false,
   hidden: readonly string[] = [],
+  convert?: (field: string, stored: TableStore, declared: TableStore) => TableStore | undefined,
 ): unknown {
   const declared = tablesIn(initial);
   return mapTables(state, (given, field) => {
     const store = adopted(given);
     const { schema, indexes } = declared.get(field) ?? { schema: undefined, indexes: store.indexes };
+    const converted = declared.has(field) ? convert?.(field, store, declared.get(field)!) : undefined;
+    if (converted !== undefined) {
+      return viewOf(converted);
+    }
     try {
       const copy = store.copyAs(field, schema, indexes);
       for (const page of isOwned ? holdPages([store]) : []) {
@@ -100,15 +106,20 @@ export function withDeclaredTables(
       }
       return viewOf(copy);
     } catch (cause) {
-      const fields = Rejection.is(cause) ? (cause.details as { fields: string[] }).fields : undefined;
-      const problem =
-        fields && [field, ...fields].some((name) => hidden.includes(name))
-          ? `table '${field}' has several rows with the same ${fields.join(', ')}`
-          : (cause as Error).message;
-      const message = `a new key or index does not fit the stored rows: ${problem}. Fix the rows first, with a command or a migration`;
-      throw new AeronError('STATE_MISMATCH', message);
+      throw misfitKey(field, cause, hidden);
     }
   });
+}
+
+/** Explains the DUPLICATE_KEY or INVALID_KEY of a new key or index. */
+export function misfitKey(field: string, cause: unknown, hidden: readonly string[]): AeronError {
+  const fields = Rejection.is(cause) ? (cause.details as { fields: string[] }).fields : undefined;
+  const problem =
+    fields && [field, ...fields].some((name) => hidden.includes(name))
+      ? `table '${field}' has several rows with the same ${fields.join(', ')}`
+      : (cause as Error).message;
+  const message = `a new key or index does not fit the stored rows: ${problem}. Fix the rows first, with a command or a migration`;
+  return new AeronError('STATE_MISMATCH', message);
 }
 
 export function lengthOfTables(tables: Tables): number {

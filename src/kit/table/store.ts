@@ -46,6 +46,8 @@ export class TableStore implements TableSummary {
   hash: number;
   /** While a deploy checks the rows: collects the primary keys that calls write. */
   written: Set<Key> | undefined;
+  /** While a deploy converts the table: is told of each write before it happens. */
+  conversion: { onWrite(key: Key, bytes: Uint8Array | undefined): void } | undefined;
   /** Changes with each write, so that an iterator knows when to find its place again. */
   revision: number = 0;
   private readonly keepsRows: boolean;
@@ -304,12 +306,21 @@ export class TableStore implements TableSummary {
       }
       return rekeyed.withIndexes(schema, specs);
     }
-    const indexes = specs.map((spec) => {
-      const fits = (own: Index): boolean =>
-        (own.name === '') === (spec.name === '') && hasSameFields(own, spec) && (own.isUnique || !spec.isUnique);
-      return { ...spec, tree: this.indexes.find(fits)?.tree.copy() ?? new Tree() };
-    });
+    const indexes = specs.map((spec) => ({ ...spec, tree: this.indexFor(spec)?.tree.copy() ?? new Tree() }));
     return new TableStore(field, schema, indexes, this.codec.shapes, this.hash).filled();
+  }
+
+  /** Returns an index that can serve as a declared one. */
+  indexFor(spec: IndexSpec): Index | undefined {
+    return this.indexes.find(
+      (own) => (own.name === '') === (spec.name === '') && hasSameFields(own, spec) && (own.isUnique || !spec.isUnique),
+    );
+  }
+
+  /** Whether a table is this one, or a copy of it, and neither has been written since. */
+  sharesRowsWith(other: TableStore): boolean {
+    const [own, others] = [this, other].map(({ primary }) => (this === other ? [] : primary.tree.listPages().flat()));
+    return own!.length === others!.length && own!.every((page, i) => page === others![i]);
   }
 
   /**
@@ -421,17 +432,18 @@ export class TableStore implements TableSummary {
     return key;
   }
 
-  private checkUnique(index: Index, row: Row, key: Key): void {
+  /** Whether a unique index, other than the primary key, has the values of this row. */
+  isTaken(index: Index, row: Row): boolean {
     const { tree, fields, isUnique } = index;
-    if (index === this.primary) {
-      if (tree.find(key).slot < 0) {
-        return;
-      }
-    } else {
-      const start = isUnique && fields.every((field) => row[field] !== null) ? this.fieldsOf(index, row) : undefined;
-      if (start === undefined || tree.rankOf(start) === tree.rankOf(start + END)) {
-        return;
-      }
+    const start = isUnique && fields.every((field) => row[field] !== null) ? this.fieldsOf(index, row) : undefined;
+    return start !== undefined && tree.rankOf(start) !== tree.rankOf(start + END);
+  }
+
+  /** @throws Rejection DUPLICATE_KEY if the index has the values of this row already */
+  checkUnique(index: Index, row: Row, key: Key): void {
+    const { tree, fields } = index;
+    if (index === this.primary ? tree.find(key).slot < 0 : !this.isTaken(index, row)) {
+      return;
     }
     throw this.rejection(
       'DUPLICATE_KEY',
@@ -460,6 +472,6 @@ function haveSameValues(slots: readonly number[], values: readonly unknown[], ot
   return true;
 }
 
-function hasSameFields({ fields }: IndexSpec, other: IndexSpec): boolean {
+export function hasSameFields({ fields }: IndexSpec, other: IndexSpec): boolean {
   return fields.length === other.fields.length && fields.every((field, i) => field === other.fields[i]);
 }

@@ -474,11 +474,13 @@ describe('a single member with the next version', () => {
       member.work(30e9);
       copy.answer(undefined, elapsedMs);
       copy.answer(true);
+      copy.answer({ plan: { filled: [], early: [] }, rewritten: [], isBlocking: true, isLasting: false });
       member.work();
       member.work(60e9);
+      const questions = [{ trialOf: undefined, checked: undefined }, { pagesToCheck: 500 }, 'the findings'];
       assert.deepEqual(
         [copy.asked, copy.isClosed, member.errors],
-        [[{ trialOf: undefined }, { pagesToCheck: 500 }].map((question) => ({ position: 400, question })), true, []],
+        [questions.map((question) => ({ position: 400, question })), true, []],
       );
       member.expire('check');
       assert.equal(member.commit().length, 1);

@@ -102,9 +102,9 @@ describe('A leader that takes over in the pause of a migration', () => {
       let questionCount = 0;
       const confirmMigration = (): boolean => {
         for (const { core } of services.filter((_, id) => id !== site.cluster.leader!.id)) {
-          const acceptedIn = core.releases.acceptedIn.bind(core.releases);
+          const reviewOf = core.releases.reviewOf.bind(core.releases);
           const id = services[site.cluster.leader!.id]!.core.releases.table.lastId + 1;
-          core.releases.acceptedIn = (each) => (each?.id === id ? undefined : acceptedIn(each));
+          core.releases.reviewOf = (each) => (each?.id === id ? undefined : reviewOf(each));
         }
         return ++questionCount === 1;
       };

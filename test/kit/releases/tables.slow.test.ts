@@ -105,7 +105,7 @@ describe('A deploy with tables', () => {
         await run('orders.update', last, { qty: -7 });
         await refuse({ refuses }, /state\.orders\.get\(9+\) .* field 'qty': is -7; set version: 2 .* migrate\[1\]/);
         await refuse({ refuses, parts: "hidden: ['id', 'qty']" }, /get\(\(hidden\)\) .* field 'qty'; set/);
-        await refuse({ refuses: '(row.extra ??= 0)' }, /adds field 'extra'/);
+        await refuse({ refuses: '(row.qty += 1) < -9' }, /changes field 'qty'/);
         const fixing = (id: number) => `migrate: { 1(s) { s.orders.update(${id}, { qty: 0 }); } }`;
         await refuse({ refuses, version: 2, parts: fixing(0) }, /is -7/);
         await change({ refuses, version: 2, parts: fixing(last) });
@@ -120,7 +120,7 @@ describe('A deploy with tables', () => {
       const checkRows = upgrade.checkRows.bind(upgrade);
       let scannedPages = 0;
       upgrade.checkRows = (pageCount) => {
-        scannedPages += upgrade.rowScan === undefined ? 0 : pageCount;
+        scannedPages += upgrade.trial?.isScanning ? pageCount : 0;
         return checkRows(pageCount);
       };
       await deploy(ordersRelease(edit), { dryRun: true });

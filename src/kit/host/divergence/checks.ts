@@ -209,7 +209,7 @@ export class Checks implements CallObserver {
   }
 
   /** Ends a window. Services with nobody to compare with also reset the hash, because it is part of the snapshot. */
-  take(entry: LogEntry, next = { nextVersion: 0, nextHash: 0 }, isAwaited = false): Digest {
+  take(entry: LogEntry, next = { nextVersion: 0, nextHash: 0 }, isAwaited = false, conversion?: number): Digest {
     const { cluster, upgrade } = this.#p;
     const { service, state } = upgrade.core;
     this.#verify(entry, state.hash);
@@ -222,6 +222,7 @@ export class Checks implements CallObserver {
       ...this.#snapshot,
       newestFormat: NEWEST_FORMAT,
       ...next,
+      ...(conversion !== undefined && { conversion }),
     };
     if (this.#windows.size === MAX_WINDOWS) {
       this.#windows.delete(this.#windows.keys().next().value!);

@@ -75,7 +75,7 @@ export class MemberWatch {
   /** Offers the digest of this member at the current log position. All members do so at the same positions. */
   check(digest: Digest, isAwaited = false): void {
     const own = { ...digest, token: this.#token, runtime: runtimeOf(this.#cluster.aeron.context.platform) };
-    this.#hasNextVersion = isAwaited || digest.nextVersion !== 0;
+    this.#hasNextVersion = isAwaited || digest.nextVersion !== 0 || digest.conversion !== undefined;
     this.comparison.take(own);
     offerDigest(this.#cluster, own);
   }
@@ -187,6 +187,7 @@ function encoded(digest: Digest): readonly [buffer: AtomicBuffer, length: number
     .newestFormat(digest.newestFormat)
     .nextVersion(digest.nextVersion)
     .nextHash(digest.nextHash)
-    .runtime(digest.runtime ?? 0);
+    .runtime(digest.runtime ?? 0)
+    .conversion(digest.conversion ?? 0);
   return [buffer, encoder.limit];
 }

@@ -26,6 +26,10 @@ export interface Heap {
   streamedLength?: number;
   /** The bytes of the arena's free slots, which `PageKeeper` keeps up to date. */
   spareLength?: number;
+  /** The bytes of the tables that are being converted, which `ConversionRunner` keeps up to date. */
+  convertedLength?: number;
+  /** See `ServiceThread.lackOfMemory`. */
+  lackOfMemory?(maxLength?: number): string | undefined;
   collect(): void;
   trim?(): void;
 }

@@ -62,6 +62,8 @@ const LENGTH_OF_LENGTH = 4;
 const DIGEST_LENGTH = 40;
 /** Its length without `runtime`. */
 const DIGEST_WITH_NEXT_LENGTH = 52;
+/** Its length without `conversion`. */
+const DIGEST_WITH_RUNTIME_LENGTH = 56;
 
 /** The minimum block length of each message, by template id. */
 const BLOCK_LENGTHS: ReadonlyMap<number, number> = new Map([
@@ -140,7 +142,8 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
     case DigestDecoder.TEMPLATE_ID: {
       const hasNext = blockLength >= DIGEST_WITH_NEXT_LENGTH;
       digest.wrap(buffer, start, blockLength, header.version());
-      const runtime = blockLength >= DigestDecoder.BLOCK_LENGTH && digest.runtime();
+      const runtime = blockLength >= DIGEST_WITH_RUNTIME_LENGTH && digest.runtime();
+      const conversion = blockLength >= DigestDecoder.BLOCK_LENGTH && digest.conversion();
       return {
         kind: 'digest',
         position: digest.position(),
@@ -154,6 +157,7 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
         nextVersion: (hasNext && digest.nextVersion()) || 0,
         nextHash: (hasNext && digest.nextHash()) || 0,
         ...(runtime ? { runtime } : {}),
+        ...(conversion ? { conversion } : {}),
       };
     }
     case PrepareVersionDecoder.TEMPLATE_ID:

@@ -16,4 +16,6 @@ export interface Digest {
   readonly nextHash: number;
   /** See `runtimeOf`. */
   readonly runtime?: number;
+  /** See `ConversionState`. */
+  readonly conversion?: number;
 }

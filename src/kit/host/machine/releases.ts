@@ -1,7 +1,7 @@
 import { identityOf } from '../../../agrona/internal.ts';
 import type { AeronError } from '../../../platform/mod.ts';
 import type { Caller } from '../../definition/mod.ts';
-import type { LogFormat } from '../../encoding/mod.ts';
+import { hasRule, type LogFormat } from '../../encoding/mod.ts';
 import { isOperator } from './access.ts';
 import { failureOf, resultOf } from './outcome-encoding.ts';
 
@@ -51,6 +51,14 @@ export interface DeployPlan {
   readonly dropUnusedFields: boolean;
 }
 
+/** What the leader's trial has found out about the tables of a deploy, by their fields. */
+export interface TablePlan {
+  /** At the switch, their rows get the fields that the next schema adds. */
+  readonly filled: readonly string[];
+  /** Members should convert them before the pause. That affects no result. */
+  readonly early: readonly string[];
+}
+
 export interface Deploy extends DeployPlan {
   readonly id: number;
   /** Undefined if the members were started with the release. */
@@ -61,6 +69,16 @@ export interface Deploy extends DeployPlan {
   stage: 'requested' | 'accepted' | 'prepared';
   /** Whether no code has run before, so that the release starts with its initial state. */
   isFirst: boolean;
+  plan?: TablePlan;
+  /** A sentence for the operator. */
+  progress?: string;
+}
+
+/** What an operator has said about a deploy. Not replicated, because only the leader needs it, and earlier versions would not store it. */
+interface Review {
+  readonly id: number;
+  readonly acceptedLosses: readonly string[];
+  readonly reviews: 'only' | 'then deploys' | undefined;
 }
 
 export interface ReleaseChunk {
@@ -76,9 +94,12 @@ export type ReleaseRequest =
       readonly kind: 'begin';
       readonly replaces: string | undefined;
       readonly acceptedLosses?: readonly string[];
+      /** Asks a dry run for a report even without a migration, and says whether its converted tables will be needed. */
+      readonly reviews?: Review['reviews'];
     } & DeployPlan)
   | ReleaseChunk
-  | { readonly kind: 'status'; readonly id: number }
+  // Earlier versions answer 'cancel' like 'status', so this one must too.
+  | { readonly kind: 'status' | 'cancel'; readonly id: number }
   | { readonly kind: 'list' }
   // Resumes the suspended handlers of the active release.
   | { readonly kind: 'resume'; readonly hash: string; readonly id?: undefined }
@@ -89,6 +110,9 @@ export interface ReleaseStatus {
   readonly id?: number;
   /** Undefined when the deploy has ended. */
   readonly stage?: Deploy['stage'] | undefined;
+  readonly progress?: string;
+  /** For 'list', from log format 9: the deploy that is under way. */
+  readonly pending?: { readonly id: number; readonly hash: string; readonly by: string; readonly progress?: string };
   /** For 'list', newest first. */
   readonly activations?: ReadonlyArray<Activation & { readonly stored: boolean; readonly portable?: true }>;
 }
@@ -98,6 +122,8 @@ export type ReleaseStep =
   | { readonly kind: 'install'; readonly id: number; readonly hash: string; readonly length: number }
   | { readonly kind: 'accept'; readonly id: number }
   | ReleaseChunk
+  | { readonly kind: 'convert'; readonly id: number; readonly plan: TablePlan }
+  | { readonly kind: 'progress'; readonly id: number; readonly text: string }
   | { readonly kind: 'prepare'; readonly id: number; readonly hash: string }
   | { readonly kind: 'end'; readonly id: number; readonly failure: DeployFailure | undefined };
 
@@ -124,6 +150,11 @@ export const INTERRUPTED: DeployFailure = {
   message: 'a failover or a stalled upload has interrupted the deploy; deploy again',
 };
 
+export const CANCELLED: DeployFailure = {
+  code: 'DEPLOY_REFUSED',
+  message: 'the deploy was cancelled, and the previous code keeps serving',
+};
+
 export const NOT_SECURED: DeployFailure = {
   code: 'DEPLOY_REFUSED',
   message:
@@ -134,7 +165,7 @@ export const NOT_SECURED: DeployFailure = {
 /**
  * The replicated record of releases. It runs no code, and has at most one deploy under way:
  *
- *     operator: begin ─▶ leader: accept ─▶ chunks ─▶ leader: prepare ─▶ leader: UseVersion
+ *     operator: begin ─▶ leader: accept ─▶ chunks ─▶ leader: convert, if tables change ─▶ leader: prepare ─▶ leader: UseVersion
  *                        leader: install ──┘         └─▶ leader: end, after a failure or a dry run
  */
 export class Releases {
@@ -151,8 +182,9 @@ export class Releases {
   wantedMs = -Infinity;
   /** Called before suspended handlers resume. */
   onResume: ((isNewCode: boolean) => void) | undefined;
-  /** Not replicated, because only the leader needs it, and earlier versions would not store it. */
-  #accepted: { readonly id: number; readonly losses: readonly string[] } | undefined;
+  /** The last deploy that an operator has asked to end. Not replicated: the leader logs the end. */
+  cancelledId = 0;
+  #review: Review | undefined;
 
   get active(): Activation | undefined {
     return this.table.activations[0];
@@ -168,8 +200,8 @@ export class Releases {
   }
 
   /** Returns undefined unless an operator reviews the migration of this deploy. */
-  acceptedIn(deploy: Deploy | undefined): readonly string[] | undefined {
-    return deploy?.id === this.#accepted?.id ? this.#accepted?.losses : undefined;
+  reviewOf(deploy: Deploy | undefined): Review | undefined {
+    return deploy?.id === this.#review?.id ? this.#review : undefined;
   }
 
   isSuspended(title: string): boolean {
@@ -214,7 +246,7 @@ export class Releases {
       return undefined;
     }
     const isOpen = request.kind === 'list' && caller.user === undefined && caller.principal.length === 0;
-    const answer = mayDeploy || isOpen ? this.#answer(request, identity?.name, nowMs) : NOT_SECURED;
+    const answer = mayDeploy || isOpen ? this.#answer(request, identity?.name, nowMs, format) : NOT_SECURED;
     return 'code' in answer ? failureOf(answer.code, answer.message) : resultOf(answer);
   }
 
@@ -229,6 +261,10 @@ export class Releases {
       pending.stage = 'accepted';
     } else if (step.kind === 'chunk') {
       addChunk(pending, step, nowMs);
+    } else if (step.kind === 'convert') {
+      pending.plan = step.plan;
+    } else if (step.kind === 'progress') {
+      pending.progress = step.text;
     } else if (step.kind === 'end') {
       this.end(step.failure, nowMs);
     }
@@ -287,8 +323,14 @@ export class Releases {
     this.table.outcomes = this.table.outcomes.filter(({ timeMs }) => nowMs - timeMs < OUTCOME_TIMEOUT_MS);
   }
 
-  #answer(request: ReleaseRequest, operator: string | undefined, nowMs: number): ReleaseStatus | DeployFailure {
+  #answer(
+    request: ReleaseRequest,
+    operator: string | undefined,
+    nowMs: number,
+    format: LogFormat,
+  ): ReleaseStatus | DeployFailure {
     const { pending, activations, files, outcomes } = this.table;
+    const progress = pending?.progress === undefined ? {} : { progress: pending.progress };
     if (request.kind === 'list' || request.kind === 'enable') {
       return {
         activations: activations.map((each) => ({
@@ -296,6 +338,10 @@ export class Releases {
           stored: files.has(each.hash),
           ...(isPortableFile(files.get(each.hash)) && { portable: true as const }),
         })),
+        ...(pending &&
+          hasRule(format, 'tablePlans') && {
+            pending: { id: pending.id, hash: pending.hash, by: pending.operator ?? 'members', ...progress },
+          }),
       };
     }
     if (request.kind === 'resume' && this.active?.suspended !== undefined && this.active.hash === request.hash) {
@@ -311,10 +357,13 @@ export class Releases {
       this.wantedMs = request.dryRun ? this.wantedMs : nowMs;
       const refusal = this.#refusalOf(request);
       if (refusal === undefined && Array.isArray(request.acceptedLosses)) {
-        const losses = request.acceptedLosses.filter((path) => typeof path === 'string');
-        this.#accepted = { id: this.table.lastId + 1, losses };
+        const acceptedLosses = request.acceptedLosses.filter((path) => typeof path === 'string');
+        this.#review = { id: this.table.lastId + 1, acceptedLosses, reviews: request.reviews };
       }
       return refusal ?? this.#begin(request, operator, nowMs);
+    }
+    if (request.kind === 'cancel' && request.id === this.table.lastId) {
+      this.cancelledId = request.id;
     }
     if (pending === undefined || pending.id !== request.id) {
       const outcome = outcomes.find(({ id }) => id === request.id);
@@ -323,7 +372,7 @@ export class Releases {
     if (request.kind === 'chunk' && pending.operator === operator) {
       addChunk(pending, request, nowMs);
     }
-    return { stage: pending.stage };
+    return { stage: pending.stage, ...progress };
   }
 
   #refusalOf({

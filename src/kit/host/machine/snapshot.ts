@@ -1,7 +1,7 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { scoped, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import type { AnyService } from '../../definition/mod.ts';
+import { type AnyService, rowStepOf } from '../../definition/mod.ts';
 import { decode, encode, encodeState, hashOf, type LogFormat, NEWEST_FORMAT, roughLength } from '../../encoding/mod.ts';
 import {
   copyState,
@@ -24,7 +24,8 @@ import type { OutboxSnapshot } from './outbox.ts';
 import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
 import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
-import { tablesFor } from './table-changes.ts';
+import { type TableWork, tablesFor } from './table-changes.ts';
+import { firstRowStep, withConvertedRows } from './table-conversions.ts';
 import type { Timer } from './timers.ts';
 import { History, type TopicMark } from './topics.ts';
 
@@ -113,6 +114,7 @@ export function snapshotOfCore(core: ServiceCore): Snapshot {
  * were added to the initial state since then get their initial value.
  * @param activeIn returns the code of the active release, which replaces `program`
  * @param pages those of its tables. The service takes over one hold of each.
+ * @param work to treat the tables as a deploy does
  * @throws AeronError INVALID_SNAPSHOT, STATE_MISMATCH; NOT_PLAIN_DATA if a step has not returned plain data
  */
 export function decodeSnapshot(
@@ -122,6 +124,7 @@ export function decodeSnapshot(
   report: (error: AeronError) => void,
   activeIn?: (releases: ReleaseTable | undefined) => AnyService | undefined,
   pages: readonly Page[] = [],
+  work?: TableWork,
 ): ServiceCore {
   checkFormat(header);
   const snapshot = decoded(bytes, pages);
@@ -137,11 +140,12 @@ export function decodeSnapshot(
       { cause },
     );
   const initial = initialStateOf(service);
-  const stored = completed(migrated(service, from, snapshot.state, failure), initial, snapshot.initialFields);
-  const isSameVersion = from === service.version;
-  const state = tablesFor(service, { version: from, hidden: [] }, stored, initial, isSameVersion);
-  const length = isSameVersion ? snapshot.stateLength + growthOfTables(stored, state) : undefined;
-  return filled(new ServiceCore(service, state, report, header.format as LogFormat, length), snapshot);
+  const stored = migrated(service, from, snapshot.state, failure);
+  const state = completed(stored, initial, snapshot.initialFields);
+  const isOwned = from === service.version;
+  const declared = tablesFor(service, { version: from, hidden: [] }, { stored, state, initial, isOwned }, work);
+  const length = isOwned ? snapshot.stateLength + growthOfTables(state, declared) : undefined;
+  return filled(new ServiceCore(service, declared, report, header.format as LogFormat, length), snapshot);
 }
 
 /**
@@ -154,19 +158,16 @@ export function migratedCore(
   next: AnyService,
   report: (error: AeronError) => void,
   afterSteps = (state: unknown) => state,
+  work?: TableWork,
 ): ServiceCore {
   useTimeZone(core.timeZone);
   const copy = copyState(core.state.raw);
   const failure = (step: number, cause: unknown) =>
     new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
-  const state = afterSteps(migrated(next, core.service.version, copy, failure));
+  const stored = afterSteps(migrated(next, core.service.version, copy, failure));
   const initial = initialStateOf(next);
-  return new ServiceCore(
-    next,
-    tablesFor(next, core.service, completed(state, initial, initialFieldsOf(core.service)), initial),
-    report,
-    core.format,
-  );
+  const state = completed(stored, initial, initialFieldsOf(core.service));
+  return new ServiceCore(next, tablesFor(next, core.service, { stored, state, initial }, work), report, core.format);
 }
 
 /** Whether a step of `migrate` lies between two versions. */
@@ -175,8 +176,8 @@ export function hasMigration(old: AnyService, next: AnyService): boolean {
 }
 
 /**
- * Like `migratedCore` without a step, in a time that does not depend on the size of the state. Both cores have the same
- * objects, so only one of them may run commands afterwards. The hash covers the top-level fields that have changed.
+ * Like `migratedCore` without a function of the state, in a time that depends only on the rows that `work` has not prepared. Both
+ * cores have the same objects, so only one of them may run commands afterwards. The hash covers the top-level fields that have changed.
  * @param kept the state, or a shallow copy with fewer fields
  */
 export function sharingCore(
@@ -184,20 +185,24 @@ export function sharingCore(
   next: AnyService,
   report: (error: AeronError) => void,
   kept: unknown,
+  work?: TableWork,
 ): ServiceCore {
+  useTimeZone(core.timeZone);
   const stored = core.state.raw as Readonly<Record<string, unknown>>;
   const initial = initialStateOf(next);
   const state = completed(kept, initial, initialFieldsOf(core.service)) as typeof stored;
   const added =
     state === stored ? [] : Object.entries(state).filter(([field, value]) => !Object.is(value, stored[field]));
   const length = core.stateLength + (added.length === 0 ? 0 : roughLength(added));
-  const declared = tablesFor(next, core.service, state, initial);
+  const declared = tablesFor(next, core.service, { stored: kept, state, initial }, work);
   const shared = new ServiceCore(next, declared, report, core.format, length + growthOfTables(state, declared));
-  shared.state.hash = hashOf(added, next.version);
+  const before = tablesIn(state);
+  const converted = [...shared.state.tables].filter(([field, { hash }]) => hash !== before.get(field)!.hash);
+  shared.state.hash = hashOf([...added, ...converted.map(([field, { hash }]) => [field, hash])], next.version);
   return shared;
 }
 
-/** Returns the bytes of added indexes, minus those of dropped ones. */
+/** Returns the bytes of added fields and indexes, minus those of dropped ones. */
 function growthOfTables(before: unknown, after: unknown): number {
   return before === after ? 0 : lengthOfTables(tablesIn(after)) - lengthOfTables(tablesIn(before));
 }
@@ -285,18 +290,22 @@ function decoded(bytes: Uint8Array, pages: readonly Page[]): Snapshot {
   }
 }
 
+/** Runs the steps up to the last function of the state. `tablesFor` runs the others. */
 function migrated(
   service: AnyService,
   from: number,
   state: unknown,
   failure: (step: number, cause: unknown) => AeronError,
 ): unknown {
-  const { version, migrate } = service;
+  const { migrate } = service;
   let result = state;
-  for (let step = from; step < version; step++) {
+  for (let step = from, end = firstRowStep(service, from); step < end; step++) {
+    const rows = rowStepOf(migrate[step]);
+    const run = (): unknown =>
+      rows ? withConvertedRows(result, rows, tablesIn(service.state())) : migrate[step]?.(result as never);
     try {
       result = migrate[step] === undefined ? result : withOpenTables(result);
-      result = partOf(service, `migrate[${step}]`, () => migrate[step]?.(result as never))() ?? result;
+      result = partOf(service, `migrate[${step}]`, run)() ?? result;
     } catch (cause) {
       throw failure(step, cause);
     }

@@ -1,23 +1,50 @@
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
 import { propertyStep } from '../../encoding/mod.ts';
-import { storeOf, tablesIn, withDeclaredTables } from '../../table/mod.ts';
+import {
+  rewritesRows,
+  storeOf,
+  type TableChange,
+  TableConversion,
+  type TableStore,
+  tablesIn,
+  withDeclaredTables,
+} from '../../table/mod.ts';
+import { changeOf, convertersOf, converting, type Earlier } from './table-conversions.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** What a deploy has decided and done about tables. */
+export interface TableWork {
+  /** The tables whose rows get the fields that their next schema adds. */
+  readonly filled: readonly string[];
+  /** Returns the table for the next code, if that needs no work now. */
+  prepared?(stored: TableStore, change: TableChange): TableStore | undefined;
+}
+
+/** A state on its way to the next code. */
+interface Migrated {
+  /** The result of the functions in `migrate`. */
+  readonly stored: unknown;
+  /** The same with the fields that the next code adds. */
+  readonly state: unknown;
+  readonly initial: unknown;
+  /** See `withDeclaredTables`. */
+  readonly isOwned?: boolean;
+}
+
 /**
- * Gives a migrated state the tables that the next code declares.
- * @param isOwned see `withDeclaredTables`
- * @throws AeronError STATE_MISMATCH
+ * Runs the last row steps, and gives the state the tables that the next code declares.
+ * @throws AeronError STATE_MISMATCH, UPGRADE_FAILED
  */
 export function tablesFor(
   next: AnyService,
-  old: Pick<AnyService, 'version' | 'hidden'>,
-  state: unknown,
-  initial: unknown,
-  isOwned: boolean = false,
+  old: Earlier,
+  { stored, state, initial, isOwned = false }: Migrated,
+  work?: TableWork,
 ): unknown {
-  for (const field of [...tablesIn(initial).keys(), ...tablesIn(state).keys()]) {
+  const [declaredTables, storedTables] = [tablesIn(initial), tablesIn(stored)];
+  for (const field of [...declaredTables.keys(), ...tablesIn(state).keys()]) {
     const change = conversionOf(field, (state as Fields)[field], (initial as Fields)[field]);
     if (change !== undefined) {
       const version = Math.max(next.version, old.version + 1);
@@ -28,7 +55,30 @@ export function tablesFor(
       );
     }
   }
-  return withDeclaredTables(state, initial, isOwned, [...old.hidden, ...next.hidden]);
+  const converters = convertersOf(next, old.version);
+  const stray = [...converters.keys()].find((field) => !declaredTables.has(field));
+  if (stray !== undefined) {
+    throw new AeronError(
+      'STATE_MISMATCH',
+      `a step of migrate converts the rows of '${stray}', which is not a table of state(); name one of: ` +
+        `${[...declaredTables.keys()].join(', ') || '(there is none)'}. For other data, the step must be a function of the state`,
+    );
+  }
+  return withDeclaredTables(state, initial, isOwned, [...old.hidden, ...next.hidden], (field, store, declared) => {
+    if (!storedTables.has(field)) {
+      return undefined; // It has the initial rows of the next code.
+    }
+    const change = changeOf(declared, converters.get(field), work?.filled.includes(field));
+    const prepared = store.field === field ? work?.prepared?.(store, change) : undefined;
+    return (
+      prepared ?? (rewritesRows(change) ? converted(old, next, store.copyAs(field, undefined), change) : undefined)
+    );
+  });
+}
+
+function converted(old: Earlier, next: AnyService, source: TableStore, change: TableChange): TableStore {
+  const conversion = new TableConversion(source, change);
+  return converting(old, next, conversion, () => conversion.finish())();
 }
 
 /** Returns undefined unless a field becomes a table, or stops being one. */

@@ -1,5 +1,5 @@
-import { hashOf, show } from '../../encoding/mod.ts';
-import type { Collection, Entry } from './collections.ts';
+import { hashOf, setProperty, show } from '../../encoding/mod.ts';
+import type { Collection, Entry, Fields } from './collections.ts';
 import { ColumnTally, type Fate } from './column-tally.ts';
 import { type Cells, type Column, type Columns, changedColumns, countShared, tokensOf } from './row-cells.ts';
 
@@ -40,7 +40,7 @@ export class ChangedRows {
   }
 
   add(entry: Entry, next: Entry | undefined): void {
-    const { lost, harmed, changed } = this.#examples;
+    const { lost } = this.#examples;
     const { key } = entry;
     if (next === undefined) {
       if (this.lostCount++ < MAX_EXAMPLES) {
@@ -52,13 +52,29 @@ export class ChangedRows {
       this.#columns.addRow(this.#old, entry);
       return;
     }
-    const [before, after] = [this.#columns.cellsOf(this.#old, entry), this.#columns.cellsOf(this.#target!, next)];
+    this.#addParts(entry, next, entry, next, 1);
+  }
+
+  /**
+   * Like `add` for two rows of tables, and faster, because it passes over the fields that have the same value in both.
+   * @param weight -1 takes back a pair that was added before. It may remain an example.
+   */
+  addRows(row: Fields, next: Fields, weight: number): void {
+    const entryOf = (value: Fields): Entry => ({ key: undefined, value });
+    const [own, others] = [otherFields(row, next), otherFields(next, row)];
+    this.#addParts(entryOf(own), entryOf(others), entryOf(row), entryOf(next), weight);
+  }
+
+  #addParts(part: Entry, nextPart: Entry, entry: Entry, next: Entry, weight: number): void {
+    const { harmed, changed } = this.#examples;
+    const before = this.#columns.cellsOf(this.#old, part);
+    const after = this.#columns.cellsOf(this.#target!, nextPart);
     const differing = changedColumns(before, after);
     if (differing.length === 0) {
       return;
     }
-    this.changedCount++;
-    this.#tally.add(before, after);
+    this.changedCount += weight;
+    this.#tally.add(before, after, weight);
     for (const column of differing) {
       this.#hasMovedSecret ||= column.isHidden;
       if (before.has(column)) {
@@ -68,11 +84,12 @@ export class ChangedRows {
         this.after.add(column);
       }
     }
-    if (harmed.length < MAX_EXAMPLES) {
+    if (harmed.length < MAX_EXAMPLES && weight > 0) {
       const tokens = tokensOf(before, differing);
       const list = countShared(tokens, tokensOf(after, differing)) < tokens.length ? harmed : changed;
       if (list.length < MAX_EXAMPLES) {
-        list.push({ key, before, after });
+        const [all, allAfter] = [this.#columns.cellsOf(this.#old, entry), this.#columns.cellsOf(this.#target!, next)];
+        list.push({ key: entry.key, before: all, after: allAfter });
       }
     }
   }
@@ -121,6 +138,19 @@ export class ChangedRows {
     const label = this.#old.kind === 'array' ? `[${key}]: ` : keyText.length > 0 ? `${keyText.join(', ')}: ` : '';
     return `${label}${rowText(before)} -> ${after === undefined ? '(none)' : rowText(after)}`;
   }
+}
+
+/** Returns the fields of a row that another one lacks, or has with another value. */
+function otherFields(row: Fields, other: Fields): Fields {
+  const fields = {};
+  for (const name in row) {
+    const value = row[name];
+    const isSame = value === other[name] || (typeof value === 'object' && hashOf(value, 0) === hashOf(other[name], 0));
+    if (!isSame) {
+      setProperty(fields, name, value);
+    }
+  }
+  return fields;
 }
 
 function shortened(text: string): string {

@@ -138,6 +138,11 @@ function ranked(kind: Rows['kind'], size: number, at: Rows['at']): Rows {
   };
 }
 
+/** Returns a table of the state as it is now. */
+export function collectionOf(store: TableStore, hidden: readonly string[]): Collection {
+  return { ...tableOf(store), path: store.field!, isHidden: hidden.includes(store.field!), hash: store.hash };
+}
+
 function tableOf(store: TableStore): Rows {
   return {
     kind: 'table',

@@ -33,7 +33,8 @@ export class ColumnTally {
     this.#key = key;
   }
 
-  add(before: Cells, after: Cells): void {
+  /** @param weight -1 takes back a pair that was added before */
+  add(before: Cells, after: Cells, weight: number = 1): void {
     const [targets, others] = [[...after.keys()], [...after.values()]];
     for (const [from, cell] of before) {
       let column = this.#columns.get(from);
@@ -41,18 +42,19 @@ export class ColumnTally {
         column = { count: 0, links: new Map() };
         this.#columns.set(from, column);
       }
-      column.count += cell.tokens.length;
+      column.count += weight * cell.tokens.length;
       for (let i = 0; i < targets.length; i++) {
-        compare(cell, others[i]!, column.links, targets[i]!);
+        compare(cell, others[i]!, column.links, targets[i]!, weight);
       }
       if (from === this.#key && !after.has(from) && isJoinedFrom(cell, after)) {
-        linkTo(column.links, from).equalCount++;
+        linkTo(column.links, from).equalCount += weight;
       }
     }
   }
 
   get fates(): Fate[] {
-    const options = [...this.#columns].flatMap(([from, { count, links }]) =>
+    const columns = [...this.#columns].filter(([, { count }]) => count > 0);
+    const options = columns.flatMap(([from, { count, links }]) =>
       [...links].map(([to, link]) => {
         const [keptCount, exponent] = bestOf(link, from === to);
         const rank = from === to ? 2 : this.#columns.has(to) ? 0 : 1;
@@ -70,17 +72,16 @@ export class ColumnTally {
         }
       }
     }
-    return Array.from(
-      this.#columns,
+    return columns.map(
       ([from, { count }]) => chosen.get(from) ?? { from, to: undefined, exponent: 0, keptCount: 0, lostCount: count },
     );
   }
 }
 
-function compare(cell: Cell, other: Cell, links: Map<Column, Link>, to: Column): void {
+function compare(cell: Cell, other: Cell, links: Map<Column, Link>, to: Column, weight: number): void {
   const equalCount = countShared(cell.tokens, other.tokens);
   if (equalCount > 0) {
-    linkTo(links, to).equalCount += equalCount;
+    linkTo(links, to).equalCount += weight * equalCount;
   }
   for (let i = 0; i < cell.values.length && cell.values.length === other.values.length; i++) {
     const value = cell.values[i];
@@ -90,7 +91,7 @@ function compare(cell: Cell, other: Cell, links: Map<Column, Link>, to: Column):
       continue;
     }
     if (token === '0' && other.tokens[i] === '0') {
-      linkTo(links, to).zeroCount++;
+      linkTo(links, to).zeroCount += weight;
       continue;
     }
     const power = Math.log10(Number(next) / Number(value));
@@ -98,7 +99,7 @@ function compare(cell: Cell, other: Cell, links: Map<Column, Link>, to: Column):
     if (exponent !== 0 && Math.abs(power - exponent) < 1e-9 && digitsOf(token) === digitsOf(other.tokens[i]!)) {
       const scaled = (linkTo(links, to).scaled ??= new Map());
       const seen = scaled.get(exponent) ?? { count: 0, first: token, isVaried: false };
-      seen.count++;
+      seen.count += weight;
       seen.isVaried ||= token !== seen.first;
       scaled.set(exponent, seen);
     }

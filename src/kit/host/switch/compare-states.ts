@@ -1,5 +1,6 @@
+import type { PairObserver, Row, TableStore } from '../../table/mod.ts';
 import { ChangedRows } from './changed-rows.ts';
-import { type Collection, collectionsOf } from './collections.ts';
+import { type Collection, collectionOf, collectionsOf } from './collections.ts';
 import type { CollectionChange, CollectionShape, DataLoss } from './migration-report.ts';
 import { type Column, Columns } from './row-cells.ts';
 import { type Pairing, pairingOf, samplesOf, type Work } from './row-pairs.ts';
@@ -119,6 +120,37 @@ export function* compareStates(before: Side, after: Side, hidden: readonly strin
     ],
     losses: olds.flatMap((old) => lossesOf(old, results.get(old)!)),
   };
+}
+
+/** Compares a table while it is converted row by row. The pairs are known then, and no row is lost. */
+export class ConvertedRows implements PairObserver {
+  readonly #source: TableStore;
+  readonly #hidden: readonly string[];
+  readonly #columns: Columns;
+  readonly #rows: ChangedRows;
+
+  constructor(source: TableStore, hidden: readonly string[]) {
+    const collection = collectionOf(source, hidden);
+    this.#source = source;
+    this.#hidden = hidden;
+    this.#columns = new Columns(hidden);
+    this.#rows = new ChangedRows(collection, collection, this.#columns);
+  }
+
+  add(before: Row, after: Row, weight: number): void {
+    this.#rows.addRows(before, after, weight);
+  }
+
+  /** @param converted may lag behind the source by a few writes */
+  comparison(converted: TableStore): Comparison {
+    const old = collectionOf(this.#source, this.#hidden);
+    const result = { target: collectionOf(converted, this.#hidden), rows: this.#rows, keptCount: old.size };
+    const collections = changeOf(old, result, this.#columns);
+    return {
+      collections: collections.map((change) => ({ ...change, after: { ...change.after!, rows: old.size } })),
+      losses: lossesOf(old, result),
+    };
+  }
 }
 
 interface Result {

@@ -1,4 +1,4 @@
-import { AeronError, MILLISECOND_NS } from '../../../agrona/internal.ts';
+import { AeronError, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
 import { addUndoPoint, MemberDirectory, type UndoPoint } from '../../../cluster/files/mod.ts';
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
@@ -9,6 +9,7 @@ import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import {
+  CANCELLED,
   type Deploy,
   type DeployFailure,
   INTERRUPTED,
@@ -24,8 +25,9 @@ import { Agreement } from './agreement.ts';
 import type { SwitchEvent } from './entries.ts';
 import { FormatChoice } from './format-choice.ts';
 import { ImageInstall } from './image-install.ts';
-import type { WrittenRows } from './row-check.ts';
-import { Trial } from './trial.ts';
+import { reportIn } from './migration-report.ts';
+import { TablePreparation } from './table-preparation.ts';
+import { type EarlierTrial, Trial } from './trial.ts';
 
 /** The first log format that can switch to another version of the service. */
 const SWITCH_FORMAT: LogFormat = 4;
@@ -35,8 +37,8 @@ const WANTED_MS = 5000;
 const LONG_PAUSE_MS = 100;
 /** The part of a duty cycle that the check in a pause may take, so that heartbeats and reads continue. */
 const CHECK_SLICE_NS = 10 * MILLISECOND_NS;
-/** A deploy scans no rows again if it follows its dry run within this time, and calls have written at most so many since. */
-const DRY_RUN_MS = 600_000;
+/** A deploy uses the work of its dry run within this time. It scans the rows again if calls have written more than so many since. */
+const DRY_RUN_NS = 600 * SECOND_NS;
 const MAX_ROWS_SINCE_DRY_RUN = 250_000;
 const UPLOAD_TIMEOUT_MS = 15_000;
 const MEMBERS_TOO_OLD: DeployFailure = {
@@ -50,7 +52,7 @@ const MEMBERS_TOO_OLD: DeployFailure = {
  * On the leader: offers the log entries that move `Switch` from phase to phase on all members.
  *
  *     previous:  agreement ───────────┐
- *     image:     agreement ─▶ upload ─┼─▶ trial ─▶ pause ─▶ check ─▶ resume
+ *     image:     agreement ─▶ upload ─┼─▶ trial ─▶ conversion on all members ─▶ pause ─▶ check ─▶ resume
  *     deploy:                 upload ─┘
  */
 export class Coordinator {
@@ -62,8 +64,9 @@ export class Coordinator {
   /** Undefined unless this member was started with a release. */
   readonly #image: ImageInstall | undefined;
   #trial: Trial | undefined;
-  /** The last dry run, if it has succeeded. */
-  #dryRun: { readonly hash: string; readonly endMs: number; readonly written: WrittenRows } | undefined;
+  readonly #tables: TablePreparation | undefined;
+  /** The last deploy, if its trial has passed and it has ended for a review. */
+  #dryRun: { readonly deploy: Deploy; readonly endNs: number; trial: EarlierTrial | undefined } | undefined;
   /** False for a service without background work. */
   #isPolled: boolean = false;
   /** While background work continues the check in a pause: the cluster time of the last entry. */
@@ -75,6 +78,7 @@ export class Coordinator {
     const image = parts.upgrade.code.source?.image;
     this.#image = image && new ImageInstall(image, parts, leader.messages);
     this.format = new FormatChoice(parts.upgrade);
+    this.#tables = parts.upgrade.code.source && new TablePreparation(parts);
   }
 
   get isUnderWay(): boolean {
@@ -82,6 +86,11 @@ export class Coordinator {
     const { isPending, isRecordOnly } = this.#image?.request ?? {};
     const isAsked = this.agreement?.hasFailed === false || isPending === true || isRecordOnly === true;
     return isAsked || phase === 'paused' || core.releases.pending !== undefined;
+  }
+
+  /** For the digest of this member. */
+  get conversionState(): number | undefined {
+    return this.#tables?.state;
   }
 
   get facts(): UpgradeFacts | undefined {
@@ -107,7 +116,8 @@ export class Coordinator {
 
   poll(nowNs: number): number {
     this.#isPolled = true;
-    const workCount = this.#continueCheck() + (this.#trial?.poll(nowNs) ?? 0);
+    this.#expireDryRun();
+    const workCount = this.#continueCheck() + (this.#tables?.poll() ?? 0) + (this.#trial?.poll(nowNs) ?? 0);
     const result = this.#trial?.deploy ? undefined : this.#trial?.result;
     if (result?.failure !== undefined) {
       this.endTrial();
@@ -118,17 +128,19 @@ export class Coordinator {
     return workCount;
   }
 
-  endTrial(): void {
+  /** @param keepsConversions whether a deploy of the same release follows */
+  endTrial(keepsConversions: boolean = false): void {
     this.#trial?.close();
     this.#trial = undefined;
-    this.#dryRun?.written.close();
+    this.#dryRun?.trial?.written.close();
     this.#dryRun = undefined;
+    this.#tables?.reset(keepsConversions);
   }
 
   /** Forgets what the members have shown and what has failed: in a new term, and in a new version. */
-  reset(): void {
+  reset(keepsConversions: boolean = false): void {
     const { role, upgrade } = this.#p;
-    this.endTrial();
+    this.endTrial(keepsConversions);
     this.#checkingAtMs = undefined;
     if (!role.proposesCode) {
       return;
@@ -170,6 +182,7 @@ export class Coordinator {
     others?: { readonly knownFormat: number },
   ): void {
     const { cluster, members, upgrade } = this.#p;
+    this.#tables?.hear(digest, nowMs);
     if (!isLeader || this.agreement === undefined) {
       return;
     }
@@ -229,12 +242,13 @@ export class Coordinator {
       this.endTrial();
       this.agreement?.fail(prepared.message);
     } else if (event.kind === 'step' && event.step.kind === 'end' && event.step.id === pending?.id) {
-      const isTried = pending.dryRun && this.#trial?.deploy?.id === pending.id;
-      const written = isTried ? this.#trial!.endDryRun() : undefined;
-      this.#trial = isTried ? undefined : this.#trial;
-      this.reset();
-      this.#dryRun = written && { hash: pending.hash, endMs: entry.nowMs + DRY_RUN_MS, written };
       const { failure } = event.step;
+      const isReviewed = pausedAt === 0 && (failure === undefined ? pending.dryRun : reportIn(failure) !== undefined);
+      const isTried = isReviewed && this.#trial?.deploy?.id === pending.id;
+      const trial = isTried ? this.#trial!.end() : undefined;
+      this.#trial = isTried ? undefined : this.#trial;
+      this.reset(trial !== undefined && upgrade.core.releases.reviewOf(pending)?.reviews === 'then deploys');
+      this.#dryRun = trial && { deploy: pending, endNs: this.#nowNs() + DRY_RUN_NS, trial };
       if (failure !== undefined && pending.operator === undefined && role.proposesCode) {
         const message = `${nameOfRelease(pending.hash)} was refused, and the previous code keeps serving: ${failure.message}`;
         report(new AeronError(failure.code, message));
@@ -248,10 +262,17 @@ export class Coordinator {
       return;
     }
     const { role, upgrade } = this.#p;
-    const { pending } = upgrade.core.releases;
+    const { pending, cancelledId } = upgrade.core.releases;
     const dryRun = this.#dryRun;
-    if (dryRun !== undefined && (entry.nowMs > dryRun.endMs || dryRun.written.size > this.#maxRowsSinceDryRun)) {
+    if (dryRun !== undefined && cancelledId === dryRun.deploy.id) {
       this.endTrial();
+    } else if (dryRun?.trial !== undefined && dryRun.trial.written.size > this.#maxRowsSinceDryRun) {
+      dryRun.trial.written.close();
+      dryRun.trial = undefined;
+    }
+    if (!this.#isPolled) {
+      this.#expireDryRun();
+      this.#tables?.poll();
     }
     if (upgrade.phase === 'paused' && this.#checkingAtMs !== undefined) {
       this.#checkingAtMs = entry.nowMs;
@@ -265,6 +286,16 @@ export class Coordinator {
     } else if (upgrade.awaitsRelease || this.#image?.request.isRecordOnly) {
       this.#image?.begin(entry.nowMs);
     }
+  }
+
+  #expireDryRun(): void {
+    if (this.#dryRun !== undefined && this.#nowNs() > this.#dryRun.endNs) {
+      this.endTrial();
+    }
+  }
+
+  #nowNs(): number {
+    return unguarded(() => this.#p.cluster.aeron.context.platform.clock.nanoTime());
   }
 
   /** The next trial needs room for the rows that are written during it. */
@@ -298,9 +329,14 @@ export class Coordinator {
     return new Agreement({ nextVersion, nextHash }, () => members.ids, onFailure, title);
   }
 
-  #nextStep(deploy: Deploy, { nowMs, position }: LogEntry): ReleaseStep | undefined {
+  #nextStep(deploy: Deploy, entry: LogEntry): ReleaseStep | undefined {
     const { code, core, isNew } = this.#p.upgrade;
     const { id, hash } = deploy;
+    const { nowMs, position } = entry;
+    // Without its first release, a new cluster would have no code.
+    if (core.releases.cancelledId === id && !isNew) {
+      return { kind: 'end', id, failure: CANCELLED };
+    }
     if (deploy.stage === 'requested') {
       return code.trustsLog ? { kind: 'accept', id } : { kind: 'end', id, failure: NOT_SECURED };
     }
@@ -322,18 +358,29 @@ export class Coordinator {
     const isActive = hash === core.releases.active?.hash;
     const result = isNew || (isActive && deploy.length === 0) ? { failure: undefined } : this.#try(deploy, position);
     if (result === undefined) {
-      return undefined;
+      return this.#tables?.stepInTrial(deploy, nowMs);
     }
-    return result.failure || deploy.dryRun || isActive ? { kind: 'end', id, ...result } : { kind: 'prepare', id, hash };
+    if (result.failure || deploy.dryRun || isActive) {
+      return { kind: 'end', id, ...result };
+    }
+    const plan = isNew ? undefined : this.#trial?.tried?.plan;
+    const step = plan === undefined ? 'ready' : this.#tables!.nextStep(deploy, plan, entry);
+    return step === 'ready' ? { kind: 'prepare', id, hash } : step;
   }
 
   /** Returns undefined while the trial is under way. */
   #try(deploy: Deploy | undefined, position: number): Trial['result'] {
     if (this.#trial === undefined || this.#trial.deploy?.id !== deploy?.id) {
-      const written = deploy !== undefined && this.#dryRun?.hash === deploy.hash ? this.#dryRun.written : undefined;
-      this.#dryRun = written ? undefined : this.#dryRun;
-      this.endTrial();
-      this.#trial = new Trial(this.#p, deploy, position, written);
+      const dryRun = this.#dryRun;
+      const isSame =
+        dryRun !== undefined &&
+        dryRun.deploy.hash === deploy?.hash &&
+        dryRun.deploy.dropUnusedFields === deploy.dropUnusedFields &&
+        // A dry run plans for the newest format.
+        hasRule(this.#p.upgrade.core.format, 'tablePlans');
+      this.#dryRun = isSame ? undefined : dryRun;
+      this.endTrial(isSame);
+      this.#trial = new Trial(this.#p, this.#tables?.runner, deploy, position, isSame ? dryRun.trial : undefined);
     }
     return this.#trial.runHere();
   }
@@ -373,9 +420,8 @@ export class Coordinator {
     const { role, upgrade } = this.#p;
     const { core, prepared } = upgrade;
     const deploy = core.releases.prepared;
-    const nowNs = (): number => this.#p.cluster.aeron.context.platform.clock.nanoTime();
     let endNs: number | undefined;
-    const hasTime = (): boolean => !this.#isPolled || (endNs ??= nowNs() + CHECK_SLICE_NS) > nowNs();
+    const hasTime = (): boolean => !this.#isPolled || (endNs ??= this.#nowNs() + CHECK_SLICE_NS) > this.#nowNs();
     const failure = role.isMember ? upgrade.judge(this.#trial?.writtenSince, hasTime) : undefined;
     if (failure === 'pending') {
       this.#checkingAtMs = nowMs;

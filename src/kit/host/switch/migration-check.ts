@@ -5,9 +5,11 @@ import { copyState, loadTables, type Page, type StoredTable } from '../../table/
 import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, type DeployFailure, INTERRUPTED } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
-import { hasMigration, type SnapshotHeader } from '../machine/snapshot.ts';
+import type { SnapshotHeader } from '../machine/snapshot.ts';
+import { convertersOf, hasStateStep } from '../machine/table-conversions.ts';
 import { type Fields, isFields } from './collections.ts';
-import { compareStates } from './compare-states.ts';
+import { type Comparison, compareStates } from './compare-states.ts';
+import type { Conversions } from './conversions.ts';
 import {
   asFailure,
   covers,
@@ -15,7 +17,6 @@ import {
   isAccepted,
   lossSentence,
   type MigrationReport,
-  reportIn,
   reportLines,
   shortened,
   undeclaredIn,
@@ -59,7 +60,7 @@ export class MigrationCheck {
     this.#work = next.service.version > old.service.version ? compare(storedIn(old), next, true) : undefined;
   }
 
-  /** Returns the report as a failure for `verdictOn`, or else whether there is nothing left to compare. */
+  /** Returns the report as a failure, or else whether there is nothing left to compare. */
   step(pageCount: number): DeployFailure | boolean {
     for (let i = 0; i < pageCount * ROWS_PER_PAGE && this.#work !== undefined; i++) {
       const { done, value } = this.#work.next();
@@ -75,25 +76,36 @@ export class MigrationCheck {
     this.#work = undefined;
   }
 
-  /** Returns why the switch must end, given the last answer of a trial. */
-  verdictOn(answer: DeployFailure, old: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
-    const report = reportIn(answer);
-    return report === undefined ? answer : this.#judge(report, old, deploy);
+  /** Returns why the switch must end. For an operator who reviews it, that may be the report itself. */
+  verdictOn(report: MigrationReport, { releases }: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
+    const accepted = releases.reviewOf(deploy)?.acceptedLosses;
+    this.#report = accepted === undefined ? report : undefined;
+    if (accepted !== undefined) {
+      return deploy!.dryRun || !isAccepted(report, accepted) ? asFailure(shortened(report)) : undefined;
+    }
+    return isRefused(report) ? { ...switchFailure(refusalOf(report)), code: 'DATA_LOSS' } : undefined;
   }
 
   /**
-   * Like `verdictOn`, for the state in the pause. It compares all that the migration has changed, and not only the rows written
-   * since the trial: one write, such as a new cutoff date, can change what a migration does to every other row.
+   * Like `verdictOn`, for the state in the pause. It compares all that a function of the state has changed, and not only the rows
+   * written since the trial: one write, such as a new cutoff date, can change what it does to every other row.
+   * @param conversions those that have made tables of `next`. They have compared their rows already.
    */
-  *verdictInPause(old: ServiceCore, next: ServiceCore, hadTrial: boolean): Work<DeployFailure | undefined> {
+  *verdictInPause(
+    old: ServiceCore,
+    next: ServiceCore,
+    hadTrial: boolean,
+    conversions: Conversions | undefined,
+  ): Work<DeployFailure | undefined> {
     const deploy = old.releases.prepared;
     if (deploy?.isFirst || next.service.version <= old.service.version) {
       return undefined;
     }
-    const report = yield* compare(storedIn(old), next);
+    const known = conversions?.comparisons ?? new Map<string, Comparison>();
+    const report = withComparisons(yield* compare(storedIn(old), next, false, known), known, next.service);
     // Snapshots lack the accepted losses, so a new leader may need the operator to send them again.
-    const mayLackAnswer = !hadTrial && deploy?.operator !== undefined && old.releases.acceptedIn(deploy) === undefined;
-    return mayLackAnswer && undeclaredIn(report).length > 0 ? INTERRUPTED : this.#judge(report, old, deploy);
+    const mayLackAnswer = !hadTrial && deploy?.operator !== undefined && old.releases.reviewOf(deploy) === undefined;
+    return mayLackAnswer && undeclaredIn(report).length > 0 ? INTERRUPTED : this.verdictOn(report, old, deploy);
   }
 
   /** After a switch that no operator has reviewed: returns the lines for the log of the leader. */
@@ -109,15 +121,26 @@ export class MigrationCheck {
       ...(undeclaredIn(report).length > 0 ? [warning] : []),
     ];
   }
+}
 
-  #judge(report: MigrationReport, { releases }: ServiceCore, deploy: Deploy | undefined): DeployFailure | undefined {
-    const accepted = releases.acceptedIn(deploy);
-    this.#report = accepted === undefined ? report : undefined;
-    if (accepted !== undefined) {
-      return deploy!.dryRun || !isAccepted(report, accepted) ? asFailure(shortened(report)) : undefined;
-    }
-    return isRefused(report) ? { ...switchFailure(refusalOf(report)), code: 'DATA_LOSS' } : undefined;
-  }
+/** Returns the report of a deploy that has no migration. */
+export function emptyReport({ version }: AnyService): MigrationReport {
+  return { fromVersion: version, toVersion: version, collections: [], losses: [], requiresDeclaration: false };
+}
+
+/** Adds the tables that were compared during their conversion, by their fields. */
+export function withComparisons(
+  report: MigrationReport,
+  known: ReadonlyMap<string, Comparison>,
+  next: AnyService,
+): MigrationReport {
+  const added = [...known.values()];
+  const others = report.collections.filter(({ before }) => before?.kind !== 'table' || !known.has(before.path));
+  const comparison = {
+    collections: [...added.flatMap(({ collections }) => collections), ...others],
+    losses: [...added.flatMap(({ losses }) => losses), ...report.losses],
+  };
+  return added.length === 0 ? report : reportOf(comparison, report.fromVersion, next);
 }
 
 /**
@@ -174,46 +197,63 @@ function storedIn({ service, state }: ServiceCore): Stored {
   return { service, state: state.raw, initial: initialStateOf(service) };
 }
 
-/** @param mayChange whether the old state has to be copied, which is done before this returns */
-function compare(old: Stored, next: ServiceCore, mayChange: boolean = false): Work<MigrationReport> {
+/**
+ * @param mayChange whether the old state has to be copied, which is done before this returns
+ * @param known the tables to leave out
+ */
+function compare(
+  old: Stored,
+  next: ServiceCore,
+  mayChange: boolean = false,
+  known?: ReadonlyMap<string, unknown>,
+): Work<MigrationReport> {
   const { service } = next;
   const initial = initialStateOf(service);
-  const isMigrated = hasMigration(old.service as AnyService, service);
-  const [before, after] = comparedParts(old, next.state.raw, initial, isMigrated);
+  const isWhole = hasStateStep(old.service, service);
+  const converted = convertersOf(service, old.service.version);
+  const isMigrated = (field: string): boolean => (isWhole || converted.has(field)) && !known?.has(field);
+  const [before, after] = comparedParts(old, next.state.raw, initial, isWhole, isMigrated);
   const hidden = [...old.service.hidden, ...service.hidden];
   const work = compareStates(
     { state: mayChange ? copyState(before) : before, initial: old.initial },
     { state: after, initial },
     hidden,
   );
-  return reportOf(work, old.service.version, service);
+  return (function* () {
+    return reportOf(yield* work, old.service.version, service);
+  })();
 }
 
 /**
  * A field that the next code no longer declares is out of its reach, even if it is still stored. It is no loss if it has its
  * initial value. Without a step, nothing else can differ.
  */
-function comparedParts(old: Stored, state: unknown, initial: unknown, isMigrated: boolean): [unknown, unknown] {
-  const { state: stored, initial: declared } = old;
+function comparedParts(
+  old: Stored,
+  state: unknown,
+  initial: unknown,
+  isWhole: boolean,
+  isMigrated: (field: string) => boolean,
+): [unknown, unknown] {
+  const { state: stored, initial: declared = {} } = old;
   if (!isFields(stored) || !isFields(state) || !isFields(declared) || !isFields(initial)) {
-    return isMigrated ? [stored, state] : [{}, {}];
+    return isWhole ? [stored, state] : [{}, {}];
   }
   const isRemoved = (field: string): boolean => Object.hasOwn(declared, field) && !Object.hasOwn(initial, field);
   const isUnused = (field: string): boolean => hashOf(stored[field], 0) === hashOf(declared[field], 0);
   const only = (fields: Fields, isKept: (field: string) => boolean): Fields =>
     Object.fromEntries(Object.entries(fields).filter(([field]) => isKept(field)));
   return [
-    only(stored, (field) => (isRemoved(field) ? !isUnused(field) : isMigrated)),
-    only(state, (field) => isMigrated && !isRemoved(field)),
+    only(stored, (field) => (isRemoved(field) ? !isUnused(field) : isMigrated(field))),
+    only(state, (field) => isMigrated(field) && !isRemoved(field)),
   ];
 }
 
-function* reportOf(
-  work: ReturnType<typeof compareStates>,
+function reportOf(
+  { collections, losses }: Comparison,
   fromVersion: number,
   { version: toVersion, drops }: AnyService,
-): Work<MigrationReport> {
-  const { collections, losses } = yield* work;
+): MigrationReport {
   const declared = Object.entries(drops ?? {}).flatMap(([step, paths]) => (Number(step) >= fromVersion ? paths : []));
   return {
     fromVersion,

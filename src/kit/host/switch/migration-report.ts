@@ -17,6 +17,10 @@ export interface MigrationReport {
   readonly losses: readonly DataLoss[];
   /** Whether the definition has `drops`, so that a loss must be declared or confirmed. */
   readonly requiresDeclaration: boolean;
+  /** In the review of a deploy: the estimated time for which its switch pauses calls, in milliseconds. */
+  readonly pauseMs?: number;
+  /** In the review of a deploy: whether that time grows with the state. */
+  readonly isBlocking?: boolean;
   /** Set if a long report lacks some of its examples, collections or losses. */
   readonly isShortened?: true;
 }
@@ -122,6 +126,17 @@ export function reportLines(report: MigrationReport, hasExamples: boolean = true
     ...losses.map((loss) => `${loss.isDeclared ? 'Dropped, as declared' : 'Lost'}: ${lossText(loss)}`),
     ...(losses.length === 0 ? ['No data is lost.'] : []),
   ].map((line) => printable(line));
+}
+
+/** Says whether calls will wait for a migration; undefined if the leader has not estimated that. */
+export function pauseSentence({ pauseMs, isBlocking }: MigrationReport): string | undefined {
+  if (pauseMs === undefined) {
+    return undefined;
+  }
+  const time = pauseMs < 950 ? `${Math.max(1, Math.round(pauseMs / 100)) / 10} s` : `${Math.round(pauseMs / 1000)} s`;
+  return isBlocking
+    ? `Calls will pause for about ${time}, while the state is migrated and checked. To change a large table without that, see docs/build/tables.md#change-a-table.`
+    : `Calls will pause only while the code loads, for about ${time}.`;
 }
 
 /** Names the losses that are not declared, as in "the migration to version 2 loses all 20 rows of orders". */

@@ -4,7 +4,9 @@ import type { AnyService } from '../../definition/mod.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, nameOfRelease } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
-import { hasMigration, migratedCore, sharingCore } from '../machine/snapshot.ts';
+import { migratedCore, sharingCore } from '../machine/snapshot.ts';
+import type { TableWork } from '../machine/table-changes.ts';
+import { hasStateStep } from '../machine/table-conversions.ts';
 import type { ReleaseSource } from './release-source.ts';
 import { withoutUnusedFields } from './state-shape.ts';
 
@@ -46,7 +48,7 @@ export class ReleaseCode {
   }
 
   /** Returns the release of a deploy, with a migrated copy of the state, or with the state itself if `sharesState`. */
-  migrate(core: ServiceCore, deploy: Deploy, timeoutMs?: number): ServiceCore {
+  migrate(core: ServiceCore, deploy: Deploy, work: TableWork, timeoutMs?: number): ServiceCore {
     const next = this.load(deploy.hash, core.releases.bytesOf(deploy), timeoutMs);
     if (deploy.isFirst) {
       return new ServiceCore(next, initialStateOf(next), this.#report, core.format);
@@ -54,12 +56,12 @@ export class ReleaseCode {
     const keep = (state: unknown): unknown =>
       deploy.dropUnusedFields ? withoutUnusedFields(core.service, next, state) : state;
     return sharesState(core, next, deploy)
-      ? sharingCore(core, next, this.#report, keep(core.state.raw))
-      : migratedCore(core, next, this.#report, keep);
+      ? sharingCore(core, next, this.#report, keep(core.state.raw), work)
+      : migratedCore(core, next, this.#report, keep, work);
   }
 }
 
-/** Whether the next code takes over the state as it is. */
+/** Whether the next code takes over the state as it is, apart from the rows of tables. */
 export function sharesState(core: ServiceCore, next: AnyService, deploy: Deploy | undefined): boolean {
-  return core.format >= SHARING_FORMAT && deploy?.isFirst === false && !hasMigration(core.service, next);
+  return core.format >= SHARING_FORMAT && deploy?.isFirst === false && !hasStateStep(core.service, next);
 }

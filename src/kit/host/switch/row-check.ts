@@ -1,10 +1,10 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { guarded, inTimeZone } from '../../../platform/guard/mod.ts';
-import { type AnyService, isHidden } from '../../definition/mod.ts';
-import { propertyStep, show } from '../../encoding/mod.ts';
+import type { AnyService } from '../../definition/mod.ts';
 import {
   acceptsSameRows,
   checkStoredRow,
+  filledRow,
   type Key,
   type Page,
   type Row,
@@ -13,49 +13,66 @@ import {
 } from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
-import { withRemedy } from './state-shape.ts';
+import { convertersOf, rowProblem } from '../machine/table-conversions.ts';
+import { isLarge, type TablePlanner } from './table-planner.ts';
 
 /*
  * Checks the rows of tables against the schemas of the next code, without a pause that grows with the tables:
  *
+ *     rows that a row step converts, or that get defaults    their `TableConversion`
  *     small tables, and pages that a migration has written   `rowProblems`, in the trial and again in the pause
  *     all other pages, unless their schema is the same       `RowScan`, after the trial, while calls continue
  *     rows written since the trial began                     `WrittenRows`, in batches, and the last ones in the pause
  */
-const MAX_SMALL_LENGTH = 64 * 1024;
 const BATCH_SIZE = 256;
 
 export function hasLargeTable({ state }: ServiceCore): boolean {
   return [...state.tables.values()].some(isLarge);
 }
 
-/** Returns the first row of each table that does not fit, except for the rows that `RowScan` covers. */
-export function rowProblems(old: ServiceCore, next: ServiceCore, written?: WrittenRows): string[] {
+/** What is known about the rows that are checked. */
+export interface RowFacts {
+  /** In the trial of a deploy. It is told of rows that only lack a default. */
+  readonly planner?: TablePlanner | undefined;
+  /** In the pause. */
+  readonly written?: WrittenRows | undefined;
+}
+
+/** Returns the first row of each table that does not fit, except for the rows that `RowScan` or a conversion covers. */
+export function rowProblems(old: ServiceCore, next: ServiceCore, { planner, written }: RowFacts): string[] {
   const owners = ownersOfPages(old);
-  return [...next.state.tables.values()].flatMap((store) => {
+  return unconvertedIn(old, next).flatMap((store) => {
     const pages = pagesOf(store);
     const kept = pages.find((page) => owners.has(page));
     const keys = (kept && written?.keysIn(owners.get(kept)!)) ?? [];
     const rewritten = pages.filter((page) => !owners.has(page));
     return (
-      findProblem(old, next.service, store, rowsIn(store, rewritten)) ??
-      findProblem(old, next.service, store, rowsAt(store, keys)) ??
+      findProblem(old, next.service, store, rowsIn(store, rewritten), planner) ??
+      findProblem(old, next.service, store, rowsAt(store, keys), planner) ??
       []
     );
   });
+}
+
+function unconvertedIn(old: ServiceCore, next: ServiceCore): TableStore[] {
+  const converted = convertersOf(next.service, old.service.version);
+  const filled = old.releases.prepared?.plan?.filled ?? [];
+  return [...next.state.tables.values()].filter(({ field }) => !converted.has(field!) && !filled.includes(field!));
 }
 
 /** Checks the pages that the next code takes over unchanged. Later calls write to copies of them. */
 export class RowScan {
   readonly #old: ServiceCore;
   readonly #next: AnyService;
+  readonly #planner: TablePlanner | undefined;
   #tables: Array<{ readonly store: TableStore; readonly pages: Page[] }>;
 
-  constructor(old: ServiceCore, next: ServiceCore) {
+  constructor(old: ServiceCore, next: ServiceCore, planner?: TablePlanner) {
     const owners = ownersOfPages(old);
     this.#old = old;
     this.#next = next.service;
-    this.#tables = Array.from(next.state.tables.values(), (store) => {
+    this.#planner = planner;
+    this.#tables = unconvertedIn(old, next).map((store) => {
       const changed = new Set(
         [...old.state.tables.values()].filter(({ schema }) => !acceptsSameRows(schema, store.schema)),
       );
@@ -70,8 +87,10 @@ export class RowScan {
   /** Checks up to this number of further pages, and returns the first problem. */
   step(pageCount: number): string | undefined {
     const [{ store, pages = [] } = {}] = this.#tables;
-    const problem = store && findProblem(this.#old, this.#next, store, rowsIn(store, pages.splice(0, pageCount)));
-    this.#tables = this.#tables.filter((each) => each.pages.length > 0);
+    const planner = this.#planner;
+    const problem =
+      store && findProblem(this.#old, this.#next, store, rowsIn(store, pages.splice(0, pageCount)), planner);
+    this.#tables = this.#tables.filter((each) => each.pages.length > 0 && !planner?.isFilledEarly(each.store.field!));
     return problem;
   }
 }
@@ -84,6 +103,7 @@ export class WrittenRows {
   readonly #suspects: Map<TableStore, Set<Key>> = new Map();
   #next: { readonly service: AnyService; readonly tables: ReturnType<typeof tablesIn> } | undefined;
   #lastBacklog: number = Infinity;
+  #isOpen: boolean = false;
 
   constructor(core: ServiceCore, load: () => AnyService) {
     this.#core = core;
@@ -93,9 +113,18 @@ export class WrittenRows {
   /** Begins to record, unless it does already. Call it when the state is taken for the trial. */
   open(): void {
     this.#lastBacklog = Infinity;
-    for (const store of this.#suspects.size === 0 ? this.#core.state.tables.values() : []) {
+    for (const store of this.#isOpen ? [] : this.#core.state.tables.values()) {
       store.written = new Set();
       this.#suspects.set(store, new Set());
+    }
+    this.#isOpen = true;
+  }
+
+  /** Leaves out the tables whose conversion checks all rows. */
+  ignore(fields: readonly string[]): void {
+    for (const store of [...this.#suspects.keys()].filter(({ field }) => fields.includes(field!))) {
+      store.written = undefined;
+      this.#suspects.delete(store);
     }
   }
 
@@ -139,6 +168,7 @@ export class WrittenRows {
       store.written = undefined;
     }
     this.#suspects.clear();
+    this.#isOpen = false;
   }
 
   get #backlog(): number {
@@ -146,33 +176,35 @@ export class WrittenRows {
   }
 }
 
-function findProblem(old: ServiceCore, next: AnyService, store: TableStore, rows: Iterable<Row>): string | undefined {
-  const hides = (name: string): boolean => isHidden(old.service, name) || isHidden(next, name);
+function findProblem(
+  old: ServiceCore,
+  next: AnyService,
+  store: TableStore,
+  rows: Iterable<Row>,
+  planner: TablePlanner | undefined,
+): string | undefined {
+  const { field, schema } = store;
   return inScope(old, next, store, () => {
-    for (const row of store.schema === undefined ? [] : rows) {
-      const violation = violationOf(store.schema, row);
-      if (violation !== undefined) {
-        return withRemedy(old.service, next, [describe(store, row, violation, hides)])[0];
+    for (const row of schema === undefined ? [] : rows) {
+      const violation = violationOf(schema, row);
+      if (violation !== undefined && !(violationOf(schema, row, filledRow) === undefined && planner?.fill(field!))) {
+        return rowProblem(old.service, next, store, row, violation);
+      }
+      if (violation !== undefined && planner!.isFilledEarly(field!)) {
+        break;
       }
     }
     return undefined;
   });
 }
 
-function describe(store: TableStore, row: Row, violation: string, hides: (name: string) => boolean): string {
-  const { fields } = store.primary;
-  const hidesAll = hides(store.field!);
-  const values = fields.map((field) => (hidesAll || hides(field) ? '(hidden)' : show(row[field]).slice(0, 60)));
-  const key = fields.length === 1 ? values[0] : `[${values.join(', ')}]`;
-  // Validators may quote the value that they refuse.
-  const path = /^field '(.*?)': /.exec(violation)?.[1];
-  const reason = path !== undefined && (hidesAll || path.split('.').some(hides)) ? `field '${path}'` : violation;
-  return `state${propertyStep(store.field!)}.get(${key}) does not match the schema of its table: ${reason}`;
-}
-
-function violationOf(schema: TableStore['schema'], row: Row): string | undefined {
+function violationOf(
+  schema: TableStore['schema'],
+  row: Row,
+  check: (schema: TableStore['schema'], row: Row, title: string) => unknown = checkStoredRow,
+): string | undefined {
   try {
-    checkStoredRow(schema, row, 'it');
+    check(schema, row, 'it');
     return undefined;
   } catch (error) {
     return messageOf(error).replace('invalid row for it: ', '');
@@ -182,10 +214,6 @@ function violationOf(schema: TableStore['schema'], row: Row): string | undefined
 function inScope<Result>(old: ServiceCore, next: AnyService, { title }: TableStore, task: () => Result): Result {
   const name = `the schema of ${title}`;
   return guarded(name, () => inTimeZone(old.timeZone, partOf(next, name, task)))();
-}
-
-function isLarge({ primary }: TableStore): boolean {
-  return primary.tree.length > MAX_SMALL_LENGTH;
 }
 
 /** Covers only large tables. */

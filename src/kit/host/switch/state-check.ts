@@ -6,7 +6,7 @@ import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
 import { isTimerSuspended } from '../machine/suspension.ts';
 import { sharesState } from './release-code.ts';
-import { rowProblems, type WrittenRows } from './row-check.ts';
+import { type RowFacts, rowProblems } from './row-check.ts';
 import { declaredShapeProblems, migrationProblems, shapeProblems } from './state-shape.ts';
 
 /** A failure has to fit into one message of a service. */
@@ -29,7 +29,7 @@ export function checkState(
   next: ServiceCore,
   deploy: Deploy | undefined,
   checksRows = true,
-  written?: WrittenRows,
+  facts: RowFacts = {},
 ): DeployFailure | undefined {
   if (deploy !== undefined && next.service.name !== old.service.name) {
     return switchFailure(
@@ -43,20 +43,22 @@ export function checkState(
     ? releaseProblems(old, sharesState(old, next.service, deploy) ? forSharedState(next, checksRows) : next)
     : declaredShapeProblems(old.service, next.service, next.state.raw);
   if (problems.length === 0) {
-    problems.push(...lengthProblems(old, next), ...rowProblems(old, next, written));
+    problems.push(...lengthProblems(old, next), ...rowProblems(old, next, facts));
   }
   return problems.length === 0 ? undefined : switchFailure(new AeronError('STATE_MISMATCH', problems.join('\n')));
 }
 
 /** A new index must not leave a service that refuses every insert. */
 function lengthProblems(old: ServiceCore, { service, state, stateLength }: ServiceCore): string[] {
-  const { maxStateLength } = service.limits;
   const hasGrown = lengthOfTables(state.tables) > lengthOfTables(old.state.tables) && stateLength > old.stateLength;
-  return hasGrown && stateLength > maxStateLength
-    ? [
-        `its tables and indexes bring the state to ${stateLength} bytes, and limits.maxStateLength is ${maxStateLength}; raise that limit`,
-      ]
-    : [];
+  const problem = hasGrown ? lengthProblem(service, stateLength) : undefined;
+  return problem === undefined ? [] : [problem];
+}
+
+export function lengthProblem({ limits: { maxStateLength } }: AnyService, stateLength: number): string | undefined {
+  return stateLength > maxStateLength
+    ? `its tables and indexes bring the state to ${stateLength} bytes, and limits.maxStateLength is ${maxStateLength}; raise that limit`
+    : undefined;
 }
 
 interface Candidate {

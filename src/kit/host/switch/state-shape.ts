@@ -4,9 +4,9 @@ import type { AnyService, ValidationIssue, Validator } from '../../definition/mo
 import { areEqual, decode, encode, kindOf, propertyStep, valueStep } from '../../encoding/mod.ts';
 import { storeOf } from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
+import { withRemedy } from '../machine/table-conversions.ts';
 
 const MAX_PROBLEMS = 10;
-const MAX_PROBLEM_LENGTH = 400;
 const TYPES = {
   object: 'an object',
   array: 'an array',
@@ -44,14 +44,6 @@ export function shapeProblems(
 /** Like `shapeProblems`, for `stateSchema` alone. */
 export function declaredShapeProblems(old: AnyService, next: AnyService, state: unknown): string[] {
   return next.stateSchema ? withRemedy(old, next, schemaProblems(next, next.stateSchema, state)) : [];
-}
-
-export function withRemedy(old: AnyService, next: AnyService, problems: readonly string[]): string[] {
-  const remedy =
-    next.version > old.version
-      ? `convert the data in migrate[${next.version - 1}]`
-      : `set version: ${old.version + 1} and convert the data in migrate[${old.version}]`;
-  return problems.map((problem) => `${problem.slice(0, MAX_PROBLEM_LENGTH)}; ${remedy}`);
 }
 
 /** Returns the fields that a migration has forgotten or misspelled. */

@@ -1,21 +1,25 @@
 import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
-import { guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
+import { guarded, guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
-import { hashOf, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { hashOf, hasRule, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { lengthOfTables, type Page } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { KEPT_OUTCOME_FORMAT } from '../machine/outbox.ts';
-import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease } from '../machine/releases.ts';
+import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease, type TablePlan } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
+import type { TableWork } from '../machine/table-changes.ts';
+import { Conversions } from './conversions.ts';
 import type { SwitchEvent } from './entries.ts';
 import { checkedStart, MigrationCheck } from './migration-check.ts';
 import { ReleaseCode, sharesState } from './release-code.ts';
-import { hasLargeTable, RowScan, type WrittenRows } from './row-check.ts';
+import { hasLargeTable, type WrittenRows } from './row-check.ts';
 import type { Work } from './row-pairs.ts';
 import { checkState, switchFailure } from './state-check.ts';
+import { TablePlanner } from './table-planner.ts';
+import { type Findings, type TrialProgress, TrialRun } from './trial-run.ts';
 import {
   answeredByOther,
   cannotFollow,
@@ -34,10 +38,15 @@ const TRIAL_LOAD_MS = 5000;
 const MAX_RECHECKED_LENGTH = 64 * 1024;
 /** Begins the title under which observers see the pause of a deploy. */
 export const ACTIVATING = 'loading and activating';
+/** The same for a trial. */
+export const TRYING = 'loading and trying';
+/** Between so many steps of conversions that have not finished before the pause, the rest of the node runs. */
+const STEPS_PER_IDLE = 64;
 
 /** What this member has made of the next code in a pause. */
 interface Prepared {
   readonly next: ServiceCore | DeployFailure;
+  readonly conversions?: Conversions | undefined;
   check?: Work<DeployFailure | undefined>;
   verdict?: { readonly failure: DeployFailure | undefined };
 }
@@ -49,6 +58,8 @@ interface SwitchOptions {
   /** Whether a program that lacks the next code stays with its own, instead of terminating. */
   readonly mayStay?: boolean;
   readonly onCore?: (core: ServiceCore) => void;
+  /** Lets the other components of the thread run. */
+  readonly idle?: () => void;
 }
 
 /**
@@ -58,8 +69,8 @@ interface SwitchOptions {
  *                          serving ── a term names a later version ─▶ migrated ── first call ─▶ serving
  *
  * The next code is the release of a deploy, or else the definition whose `previous` is in use. In the pause, calls and timers wait
- * while each member loads it, and runs any migration on a copy of its state.
- * The leader logs the outcome, so a replay takes the same path even if `migrate`
+ * while each member loads it, runs any function of `migrate` on a copy of its state, and finishes its `Conversions`. The leader
+ * logs the outcome, so a replay takes the same path even if `migrate`
  * has been fixed since. After the first release, neither the program nor the versions in terms count.
  *
  * While the phase is `new` or `migrated`, the version in use has answered nothing, so the next term can name another one.
@@ -71,8 +82,10 @@ export class Switch {
   isHashUnknown = false;
   /** Whether the state came from `state()` or such a migration, and no digest covers it yet. */
   isOrigin = true;
-  /** The rows that the last successful `try` has left to `checkRows`. */
-  rowScan: RowScan | undefined;
+  /** What the last successful `try` has left to `checkRows`. */
+  trial: TrialRun | undefined;
+  /** The tables that this member is converting for the next pause. */
+  conversions: Conversions | undefined;
   /** Undefined until this process has tried or judged a switch. */
   migration: MigrationCheck | undefined;
   readonly #program: AnyService;
@@ -124,7 +137,7 @@ export class Switch {
 
   /** Whether this thread has no other state than that of the core: no transaction, trial or switch is under way. */
   get hasOneState(): boolean {
-    const isInTrial = this.rowScan !== undefined || this.migration?.isComparing === true;
+    const isInTrial = this.trial?.isScanning === true || this.migration?.isComparing === true;
     return this.phase === 'serving' && !isInTrial && !this.core.state.isInTransaction;
   }
 
@@ -264,46 +277,63 @@ export class Switch {
         deploy.isFirst = this.isNew;
         deploy.stage = 'prepared';
       }
-      this.#prepared = deploy || this.nextDefinition?.version === version ? { next: this.#prepare(deploy) } : undefined;
+      this.#prepared = deploy || this.nextDefinition?.version === version ? this.#prepare(deploy) : undefined;
     }
   }
 
   /**
    * Tries the deploy with this id, or else the next definition. Changes nothing.
-   * @param areRowsChecked whether a dry run has scanned the rows for this release
+   * @param checked the plan of a dry run that has scanned the rows for this release
    */
-  try(deployId: number | undefined, areRowsChecked: boolean = false): DeployFailure | undefined {
-    const deploy = deployId === undefined ? undefined : this.core.releases.pending;
+  try(deployId: number | undefined, checked?: TablePlan): DeployFailure | undefined {
+    const { core } = this;
+    const deploy = deployId === undefined ? undefined : core.releases.pending;
     if (deploy?.id !== deployId) {
       return INTERRUPTED;
     }
-    try {
-      const next = this.#migrate(deploy, TRIAL_LOAD_MS);
-      const failure = checkState(this.core, next, deploy);
-      const needsScan = hasLargeTable(this.core) && !(areRowsChecked && sharesState(this.core, next.service, deploy));
-      this.rowScan = failure === undefined && needsScan ? new RowScan(this.core, next) : undefined;
+    this.trial = undefined;
+    return this.#announced(TRYING, deploy, () => {
+      // A deploy adopts the newest format before its switch.
+      const canFill = hasRule(core.format, 'tablePlans') || deploy?.dryRun === true;
+      const planner = deploy && new TablePlanner(core, canFill, checked?.filled);
+      const next = this.#migrate(deploy, planner, TRIAL_LOAD_MS);
+      const failure = checkState(core, next, deploy, true, { planner });
       if (failure === undefined) {
-        (this.migration ??= new MigrationCheck()).begin(this.core, next);
+        const isShared = sharesState(core, next.service, deploy);
+        this.trial = new TrialRun(core, next, planner, isShared, checked !== undefined);
+        (this.migration ??= new MigrationCheck()).begin(core, next);
       }
       return failure;
-    } catch (error) {
-      return switchFailure(error);
-    }
+    });
   }
 
-  /**
-   * Continues a trial with further pages of large tables, and then with the comparison of the states. Returns a failure or a
-   * report for `MigrationCheck.verdictOn`, or else whether all rows are checked.
-   */
-  checkRows(pageCount: number): DeployFailure | boolean {
-    const problem = this.rowScan?.step(pageCount);
-    if (problem !== undefined || this.rowScan?.isDone) {
-      this.rowScan = undefined;
-    }
-    if (problem !== undefined) {
-      return { code: 'STATE_MISMATCH', message: problem };
-    }
-    return this.rowScan === undefined && (this.migration?.step(pageCount) ?? true);
+  /** Continues a trial with further pages of large tables, and then with the comparison of the states. */
+  checkRows(pageCount: number): TrialProgress {
+    return this.trial?.scan(pageCount) ?? this.migration?.step(pageCount) ?? true;
+  }
+
+  /** After `checkRows` has finished. */
+  get findings(): Findings {
+    return this.trial!.findings;
+  }
+
+  /** @throws as `ReleaseCode.load` */
+  newConversions(deploy: Deploy, plan: TablePlan, isCompared: boolean): Conversions {
+    const { code, core } = this;
+    const next = code.load(deploy.hash, core.releases.bytesOf(deploy));
+    return guarded('migrate', () => new Conversions(core, next, deploy.hash, plan, isCompared))();
+  }
+
+  /** Runs code of a release in this thread. Returns undefined if it was interrupted after the time limit. */
+  runWithin<Result>(limitMs: number, task: () => Result): Result | undefined {
+    let result: Result | undefined;
+    // An interruption skips the cleanup of the guards inside, so this one restores the state of the thread.
+    guarded('migrate', () =>
+      this.code.source?.runWithin(limitMs, () => {
+        result = inTimeZone(this.core.timeZone, task);
+      }),
+    )();
+    return result;
   }
 
   /**
@@ -317,7 +347,7 @@ export class Switch {
       return prepared;
     }
     const pause = this.#prepared!;
-    pause.check ??= this.#check(prepared, written);
+    pause.check ??= this.#check(prepared, written, pause.conversions);
     while (pause.verdict === undefined) {
       const { done, value } = pause.check.next();
       if (done) {
@@ -350,7 +380,11 @@ export class Switch {
     }
   }
 
-  *#check(next: ServiceCore, written: WrittenRows | undefined): Work<DeployFailure | undefined> {
+  *#check(
+    next: ServiceCore,
+    written: WrittenRows | undefined,
+    conversions: Conversions | undefined,
+  ): Work<DeployFailure | undefined> {
     const { core } = this;
     const deploy = core.releases.prepared;
     if (written === undefined && !deploy?.isFirst && hasLargeTable(core)) {
@@ -359,8 +393,13 @@ export class Switch {
     const isSmall = core.stateLength - lengthOfTables(core.state.tables) <= MAX_RECHECKED_LENGTH;
     try {
       return (
-        checkState(core, next, deploy, isSmall, written) ??
-        (yield* (this.migration ??= new MigrationCheck()).verdictInPause(core, next, written !== undefined))
+        checkState(core, next, deploy, isSmall, { written }) ??
+        (yield* (this.migration ??= new MigrationCheck()).verdictInPause(
+          core,
+          next,
+          written !== undefined,
+          conversions,
+        ))
       );
     } catch (error) {
       return switchFailure(error); // After a throw, a generator returns undefined, which would allow the switch.
@@ -385,7 +424,7 @@ export class Switch {
       if (!hasCode && deploy === undefined) {
         throw cannotFollow(old.service, version, position);
       }
-      const next = prepared instanceof ServiceCore ? prepared : this.#prepare(deploy);
+      const next = prepared instanceof ServiceCore ? prepared : this.#prepare(deploy).next;
       if (!(next instanceof ServiceCore)) {
         throw deploy
           ? fatal(
@@ -411,20 +450,59 @@ export class Switch {
     }
   }
 
-  #prepare(deploy: Deploy | undefined): Prepared['next'] {
+  #prepare(deploy: Deploy | undefined): Prepared {
+    const begun = this.conversions;
+    this.conversions = undefined;
+    begun?.close();
+    // Before format 9, only the leader has a plan.
+    const plan = deploy?.plan ?? (begun?.hash === deploy?.hash ? begun?.plan : undefined);
+    const conversions = plan?.early.length ? this.#finishConversions(deploy!, plan, begun) : undefined;
+    if (conversions !== undefined && 'code' in conversions) {
+      return { next: conversions };
+    }
+    const next = this.#announced(ACTIVATING, deploy, () => {
+      const migrated = this.#migrate(deploy, conversions ?? { filled: plan?.filled ?? [] });
+      if (!sharesState(this.core, migrated.service, deploy)) {
+        migrated.state.hash = hashOf(migrated.state.raw, migrated.service.version);
+      }
+      return migrated;
+    });
+    return { next, conversions };
+  }
+
+  /** That takes long on a member that was down or slow, and in a replay. It keeps voting and recording the log meanwhile. */
+  #finishConversions(deploy: Deploy, plan: TablePlan, begun: Conversions | undefined): Conversions | DeployFailure {
+    const conversions = begun?.isFor(this.core, deploy.hash, plan)
+      ? begun
+      : this.#announced(ACTIVATING, deploy, () => this.newConversions(deploy, plan, false));
+    if ('code' in conversions) {
+      return conversions;
+    }
+    conversions.close();
+    for (;;) {
+      const hasMore = this.#announced(ACTIVATING, deploy, () => {
+        let count = 0;
+        while (conversions.step() && ++count < STEPS_PER_IDLE) {}
+        return count === STEPS_PER_IDLE;
+      });
+      if (hasMore !== true) {
+        return hasMore || conversions;
+      }
+      this.#options.idle?.();
+    }
+  }
+
+  /** Runs the next code under its own title, or the last handler would be blamed for the time. */
+  #announced<Result>(verb: string, deploy: Deploy | undefined, task: () => Result): Result | DeployFailure {
     const { observers, pausedAt } = this.core;
     const title = deploy
-      ? `${ACTIVATING} ${nameOfRelease(deploy.hash)}`
-      : `the migration to version ${this.nextDefinition!.version}`;
+      ? `${verb} ${nameOfRelease(deploy.hash)}`
+      : `the migration to version ${this.nextDefinition?.version}`;
     for (const observer of observers) {
       observer.onBegin?.(title, undefined, pausedAt, 0);
     }
     try {
-      const next = this.#migrate(deploy);
-      if (!sharesState(this.core, next.service, deploy)) {
-        next.state.hash = hashOf(next.state.raw, next.service.version);
-      }
-      return next;
+      return task();
     } catch (error) {
       return switchFailure(error);
     } finally {
@@ -435,13 +513,13 @@ export class Switch {
   }
 
   /** Returns the next code with a migrated copy of the state. */
-  #migrate(deploy: Deploy | undefined, loadTimeoutMs?: number): ServiceCore {
+  #migrate(deploy: Deploy | undefined, work: TableWork | undefined, loadTimeoutMs?: number): ServiceCore {
     const { core, code, nextDefinition } = this;
     if (deploy === undefined && nextDefinition === undefined) {
       throw new Error(`this program has no version whose previous one is ${core.service.version}`);
     }
     return guardedPart('migrate', () =>
-      deploy ? code.migrate(core, deploy, loadTimeoutMs) : migratedCore(core, nextDefinition!, this.#report),
+      deploy ? code.migrate(core, deploy, work!, loadTimeoutMs) : migratedCore(core, nextDefinition!, this.#report),
     )();
   }
 }

@@ -1,14 +1,17 @@
 import { AeronError, messageOf, type Procedure } from '../../../agrona/internal.ts';
-import { guarded, inTimeZone, unguarded } from '../../../platform/guard/mod.ts';
+import { unguarded } from '../../../platform/guard/mod.ts';
 import { maxWrittenRows } from '../../state/mod.ts';
-import { request } from '../copied-state.ts';
+import { FINDINGS, request } from '../copied-state.ts';
 import type { Origin } from '../copies.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
 import type { Copy } from '../service-thread.ts';
-import { MigrationCheck } from './migration-check.ts';
+import type { ConversionRunner } from './conversion-runner.ts';
+import { emptyReport, MigrationCheck, withComparisons } from './migration-check.ts';
+import { type MigrationReport, reportIn } from './migration-report.ts';
 import { hasLargeTable, WrittenRows } from './row-check.ts';
-import { switchFailure } from './state-check.ts';
+import { lengthProblem, switchFailure } from './state-check.ts';
+import type { Findings, TrialProgress } from './trial-run.ts';
 
 /** Half of the time for which the others wait for a member that is busy. */
 const ON_COPY_MS = 30_000;
@@ -28,16 +31,39 @@ interface TrialResult {
   readonly elapsedMs?: number;
 }
 
-/** On the leader: loads the next code, migrates a copy of the state and checks it, before any call has to wait. */
+/** What the next code has shown on a copy of the state. */
+interface Tried extends Findings {
+  readonly report: MigrationReport | undefined;
+  /** The time for loading and migrating, and for comparing the states. */
+  readonly elapsedMs: number;
+  readonly comparedMs: number;
+}
+
+/** What a trial that has passed leaves to the next one of the same release and core. */
+export interface EarlierTrial {
+  readonly tried: Tried;
+  /** It keeps recording. */
+  readonly written: WrittenRows;
+}
+
+/**
+ * On the leader: loads the next code, migrates a copy of the state and checks it, before any call has to wait.
+ *
+ *     migrate ─▶ scan the rows ─▶ compare the states ─▶ convert large tables, in the member ─▶ verdict
+ */
 export class Trial {
   /** Undefined for the next definition of the program. */
   readonly deploy: Deploy | undefined;
   /** Undefined while the trial is under way, or until `runHere`. */
   result: TrialResult | undefined;
+  /** Set once the copy has finished. */
+  tried: Tried | undefined;
   readonly #p: HostParts;
+  /** Undefined in a service that cannot run releases. */
+  readonly #runner: ConversionRunner | undefined;
   readonly #written: WrittenRows;
-  /** Whether `#written` goes back to a dry run of the same release, which has checked all other rows. */
-  #areRowsChecked: boolean;
+  /** Set while `#written` goes back to a dry run of the same release, which has checked all other rows. */
+  #checked: Tried | undefined;
   #origin: Origin | undefined;
   #copy: Copy | undefined;
   #procedure: Procedure | undefined;
@@ -45,18 +71,30 @@ export class Trial {
   #isTried: boolean = false;
   #nowNs = 0;
 
-  /** @param sinceDryRun what `endDryRun` has returned for the same release and core */
-  constructor(parts: HostParts, deploy: Deploy | undefined, position: number, sinceDryRun?: WrittenRows) {
+  constructor(
+    parts: HostParts,
+    runner: ConversionRunner | undefined,
+    deploy: Deploy | undefined,
+    position: number,
+    earlier?: EarlierTrial,
+  ) {
     this.#p = parts;
+    this.#runner = runner;
     this.deploy = deploy;
     const { copies, upgrade } = parts;
     const { code, core } = upgrade;
-    this.#areRowsChecked = sinceDryRun !== undefined;
+    this.#checked = earlier?.tried;
     this.#written =
-      sinceDryRun ??
+      earlier?.written ??
       new WrittenRows(core, () =>
         deploy ? code.load(deploy.hash, core.releases.bytesOf(deploy)) : upgrade.nextDefinition!,
       );
+    if (earlier?.tried.isLasting) {
+      this.#written.open();
+      this.#isTried = true;
+      this.#procedure = this.#conclude(earlier.tried);
+      return;
+    }
     if (copies === undefined || deploy?.onCopy === false) {
       return;
     }
@@ -73,7 +111,9 @@ export class Trial {
 
   /** The rows that the pause has yet to check. Undefined unless the trial has succeeded. */
   get writtenSince(): WrittenRows | undefined {
-    const hasSucceeded = this.result !== undefined && this.result.failure === undefined;
+    const { result } = this;
+    const hasSucceeded =
+      result !== undefined && (result.failure === undefined || reportIn(result.failure) !== undefined);
     return hasSucceeded && this.#written.size <= this.#maxWrittenRows ? this.#written : undefined;
   }
 
@@ -92,7 +132,7 @@ export class Trial {
     if (this.result !== undefined || this.#procedure?.next().done) {
       this.#stop();
     }
-    return isBehind || (this.#procedure !== undefined && this.#copy === undefined) ? 1 : 0;
+    return isBehind || (this.#procedure !== undefined && this.#copy === undefined && !this.tried) ? 1 : 0;
   }
 
   /** Returns the result, after working on the trial in this thread if no copy can. Call it only for a log entry. */
@@ -113,11 +153,12 @@ export class Trial {
     return this.result;
   }
 
-  /** Like `close`. If the trial has succeeded, it returns the rows to check since, which it keeps recording. */
-  endDryRun(): WrittenRows | undefined {
-    const written = this.writtenSince;
-    this.close(written !== undefined);
-    return written;
+  /** Like `close`. If the trial has passed, it returns what the next one can use. */
+  end(): EarlierTrial | undefined {
+    const { tried, writtenSince: written } = this;
+    const earlier = tried && written && { tried, written };
+    this.close(earlier !== undefined);
+    return earlier;
   }
 
   close(keepsRecording: boolean = false): void {
@@ -125,7 +166,7 @@ export class Trial {
     if (!keepsRecording) {
       this.#written.close();
     }
-    this.#p.upgrade.rowScan = undefined;
+    this.#p.upgrade.trial = undefined;
     this.#p.upgrade.migration?.cancel();
   }
 
@@ -135,47 +176,71 @@ export class Trial {
   }
 
   #stop(): void {
+    this.#closeCopy();
+    this.#procedure = undefined;
+  }
+
+  #closeCopy(): void {
     unguarded(() => this.#copy?.close());
     this.#origin?.release();
     this.#origin = undefined;
     this.#copy = undefined;
-    this.#procedure = undefined;
   }
 
   *#runInThread(): Procedure {
-    const { upgrade } = this.#p;
+    const { cluster, upgrade } = this.#p;
+    const nowMs = (): number => unguarded(() => cluster.aeron.context.platform.clock.nanoTime()) / 1e6;
     this.#written.open();
-    const tried =
-      this.#within(() => ({ failure: upgrade.try(this.deploy?.id, this.#areRowsChecked) })) ??
+    let startMs = nowMs();
+    const { failure } =
+      this.#within(() => ({ failure: upgrade.try(this.deploy?.id, this.#checked?.plan) })) ??
       this.#tooSlow(IN_THREAD_MS);
-    this.#isTried = tried.failure === undefined;
-    const step = (): DeployFailure | boolean => this.#within(() => upgrade.checkRows(PAGES_IN_THREAD)) ?? SLOW_SCHEMA;
-    let verdict = tried.failure ?? (upgrade.rowScan === undefined && step());
-    while (verdict === false) {
-      yield;
-      verdict = step();
+    const times = { elapsedMs: nowMs() - startMs, comparedMs: 0 };
+    this.#isTried = failure === undefined;
+    let progress: TrialProgress = failure ?? 'scanning';
+    for (let isDue = !upgrade.trial?.isScanning; isUnderWay(progress); isDue = false) {
+      if (!isDue) {
+        yield;
+      }
+      startMs = nowMs();
+      progress = this.#within(() => upgrade.checkRows(PAGES_IN_THREAD)) ?? SLOW_SCHEMA;
+      times.comparedMs += progress === 'scanning' ? 0 : nowMs() - startMs;
     }
-    yield* this.#finish({ failure: this.#failureOf(verdict) });
+    const report = reportIn(progress);
+    if (progress === true || report !== undefined) {
+      yield* this.#conclude({ ...upgrade.findings, report, ...times });
+    } else {
+      this.result = { failure: progress };
+    }
   }
 
   *#runOnCopy(copy: Copy, position: number): Procedure {
     try {
       const limit = { ms: ON_COPY_MS, nowNs: () => this.#nowNs };
-      const question = { trialOf: this.deploy?.id, ...(this.#areRowsChecked && { areRowsChecked: true as const }) };
-      const reply = yield* request(copy, question, position, limit);
+      const reply = yield* request(copy, { trialOf: this.deploy?.id, checked: this.#checked?.plan }, position, limit);
       if (reply === undefined) {
         this.result = this.#tooSlow(ON_COPY_MS);
         return;
       }
+      const times = { elapsedMs: reply.elapsedMs, comparedMs: 0 };
       this.#isTried = reply.answer === undefined;
-      let verdict: DeployFailure | boolean = reply.answer ?? false;
-      while (verdict === false) {
-        verdict = (yield* request(copy, { pagesToCheck: PAGES_ON_COPY }, position, limit))?.answer ?? SLOW_SCHEMA;
+      let progress: TrialProgress = reply.answer ?? 'scanning';
+      while (isUnderWay(progress)) {
+        const step = yield* request(copy, { pagesToCheck: PAGES_ON_COPY }, position, limit);
+        progress = step?.answer ?? SLOW_SCHEMA;
+        times.comparedMs += progress === 'scanning' ? 0 : (step?.elapsedMs ?? 0);
       }
-      yield* this.#finish({ failure: this.#failureOf(verdict), elapsedMs: reply.elapsedMs });
+      const report = reportIn(progress);
+      if (progress !== true && report === undefined) {
+        this.result = { failure: progress, elapsedMs: reply.elapsedMs };
+        return;
+      }
+      const findings = (yield* request(copy, FINDINGS, position))!.answer;
+      this.#closeCopy();
+      yield* this.#conclude({ ...findings, report, ...times });
     } catch (error) {
       this.#written.close();
-      this.#areRowsChecked = false;
+      this.#checked = undefined;
       if (!AeronError.hasCode(error, 'COPY_DIFFERS')) {
         const what = AeronError.hasCode(error, 'MEMORY_FULL')
           ? 'its trial needs more memory than the leader has'
@@ -188,18 +253,51 @@ export class Trial {
     }
   }
 
-  #failureOf(verdict: DeployFailure | true): DeployFailure | undefined {
-    const { upgrade } = this.#p;
-    return verdict === true
-      ? undefined
-      : (upgrade.migration ??= new MigrationCheck()).verdictOn(verdict, upgrade.core, this.deploy);
-  }
-
-  *#finish(result: TrialResult): Procedure {
-    while (result.failure === undefined && this.#written.isBehind) {
+  *#conclude(tried: Tried): Procedure {
+    const { deploy } = this;
+    const runner = this.#runner;
+    this.tried = tried;
+    this.#written.ignore(tried.rewritten);
+    if (tried.plan.early.length > 0) {
+      runner!.start(deploy!, tried.plan, true);
+    } else {
+      runner?.stop();
+    }
+    while (runner?.conversions?.isReady === false) {
       yield;
     }
-    this.result = result;
+    const failure = runner?.failure ?? this.#lengthFailure() ?? this.#verdictOn(tried);
+    while (failure === undefined && this.#written.isBehind) {
+      yield;
+    }
+    this.result = { failure, elapsedMs: tried.elapsedMs };
+  }
+
+  /** With a function of the state, only the pause knows the length. */
+  #lengthFailure(): DeployFailure | undefined {
+    const { growth = 0, next } = this.#runner?.conversions ?? {};
+    const isKnown = growth > 0 && !this.tried!.isBlocking;
+    const message = isKnown ? lengthProblem(next!, this.#p.upgrade.core.stateLength + growth) : undefined;
+    return message === undefined ? undefined : { code: 'STATE_MISMATCH', message };
+  }
+
+  #verdictOn({ report: ofCopy, isBlocking, elapsedMs, comparedMs }: Tried): DeployFailure | undefined {
+    const { deploy } = this;
+    const { upgrade } = this.#p;
+    const { core } = upgrade;
+    const { conversions, workMs = 0 } = this.#runner ?? {};
+    const isAsked = deploy?.dryRun === true && core.releases.reviewOf(deploy)?.reviews !== undefined;
+    if (ofCopy === undefined && !isAsked) {
+      return undefined;
+    }
+    const report = ofCopy && conversions ? withComparisons(ofCopy, conversions.comparisons, conversions.next) : ofCopy;
+    const isRepeated = conversions?.dependsOnOrder === true;
+    const pause = {
+      pauseMs: Math.round(elapsedMs + comparedMs + (isRepeated ? workMs : 0)),
+      isBlocking: isBlocking || isRepeated,
+    };
+    const check = (upgrade.migration ??= new MigrationCheck());
+    return check.verdictOn({ ...(report ?? emptyReport(core.service)), ...pause }, core, deploy);
   }
 
   #catchUp(): void {
@@ -216,29 +314,24 @@ export class Trial {
 
   /** Runs the next code in this thread. Returns undefined if it was interrupted. A definition has no time limit. */
   #within<Result>(task: () => Result): Result | undefined {
-    if (this.deploy === undefined) {
-      return task();
-    }
-    let result: Result | undefined;
-    // An interruption skips the cleanup of the guards inside, so this one restores the state of the thread.
-    guarded('migrate', () =>
-      this.#p.upgrade.code.source?.runWithin(IN_THREAD_MS, () => {
-        result = inTimeZone(this.#p.upgrade.core.timeZone, task);
-      }),
-    )();
-    return result;
+    return this.deploy === undefined ? task() : this.#p.upgrade.runWithin(IN_THREAD_MS, task);
   }
 
   #tooSlow(limitMs: number): TrialResult {
-    const tooLong = `takes more than ${limitMs / 1000} s, for which all calls would wait`;
+    const advice =
+      this.deploy && hasLargeTable(this.#p.upgrade.core)
+        ? 'convert tables with a step such as `{ orders: (row) => newRow }`, which has no limit'
+        : 'let the handlers convert each entry when they use it';
     return this.#overLimit(
-      hasLargeTable(this.#p.upgrade.core)
-        ? `migrating and building new indexes ${tooLong}; add one index at a time, or declare a second table and move the rows to it in batches, with a command`
-        : `the migration ${tooLong}; let the handlers convert each entry when they use it`,
+      `the migration takes more than ${limitMs / 1000} s, for which all calls would wait; ${advice}`,
     );
   }
 
   #overLimit(message: string): TrialResult {
     return { failure: switchFailure(this.deploy ? message : `${message}, or upgrade with a stop, without 'previous'`) };
   }
+}
+
+function isUnderWay(progress: TrialProgress): progress is false | 'scanning' {
+  return progress === false || progress === 'scanning';
 }

@@ -1,0 +1,141 @@
+import { messageOf } from '../../../agrona/internal.ts';
+import { AeronError } from '../../../platform/mod.ts';
+import { type AnyService, isHidden, Rejection, type RowStep, rowStepOf } from '../../definition/mod.ts';
+import { propertyStep, show } from '../../encoding/mod.ts';
+import {
+  type IndexSpec,
+  mapTables,
+  misfitKey,
+  type Row,
+  type RowConverter,
+  type TableChange,
+  TableConversion,
+  type TableStore,
+  type Tables,
+  viewOf,
+} from '../../table/mod.ts';
+import { partOf } from './handlers.ts';
+
+/*
+ * What the steps of `migrate` and a new declaration do to the rows of a table:
+ *
+ *     functions of the state, and row steps before the last of them    run at the switch, without a schema
+ *     the row steps after it, the schema and new indexes               one `TableConversion`, which can run early
+ */
+
+const MAX_PROBLEM_LENGTH = 400;
+
+/** The code that has stored a state, as far as a snapshot tells. */
+export type Earlier = Pick<AnyService, 'version' | 'hidden'>;
+
+/** Returns the first step from which on only rows are converted. It is `from` if no function of the state lies ahead. */
+export function firstRowStep({ version, migrate }: AnyService, from: number): number {
+  let step = Math.max(from, version);
+  while (step > from && (migrate[step - 1] === undefined || rowStepOf(migrate[step - 1]) !== undefined)) {
+    step--;
+  }
+  return step;
+}
+
+/** Whether a function of the whole state lies between two versions. */
+export function hasStateStep(old: Pick<AnyService, 'version'>, next: AnyService): boolean {
+  return firstRowStep(next, old.version) > old.version;
+}
+
+/** Returns the functions of the last row steps, by the field of their table. */
+export function convertersOf(next: AnyService, from: number): Map<string, RowConverter[]> {
+  const converters = new Map<string, RowConverter[]>();
+  for (let step = firstRowStep(next, from); step < next.version; step++) {
+    for (const [field, convert] of Object.entries(rowStepOf(next.migrate[step]) ?? {})) {
+      converters.set(field, [...(converters.get(field) ?? []), convert as RowConverter]);
+    }
+  }
+  return converters;
+}
+
+export function changeOf(
+  { schema, indexes }: TableStore,
+  converters: readonly RowConverter[] = [],
+  isFilled: boolean = false,
+): TableChange {
+  return { schema, indexes, converters, isFilled };
+}
+
+/**
+ * Runs a row step before a function of the state. The declarations of that version are gone, so each table keeps the key and
+ * the indexes whose fields its rows still have.
+ */
+export function withConvertedRows(state: unknown, step: RowStep, declared: Tables): unknown {
+  return mapTables(state, (store, field) => {
+    if (!Object.hasOwn(step, field)) {
+      return viewOf(store);
+    }
+    const convert = step[field] as RowConverter;
+    const first = store.size > 0 ? Object(convert(store.rows().next().value)) : undefined;
+    const fits = ({ fields }: IndexSpec): boolean => !first || fields.every((name) => first[name] !== undefined);
+    const key = fits(store.primary) ? store.primary : (declared.get(field) ?? store).primary;
+    const others = store.indexes.slice(1).filter(fits);
+    const indexes = [key, ...others.map((index) => ({ ...index, isUnique: false }))];
+    return viewOf(
+      new TableConversion(store, { schema: undefined, indexes, converters: [convert], isFilled: false }).finish(),
+    );
+  });
+}
+
+/**
+ * Wraps work on a conversion in the scope of the next code.
+ * @throws AeronError STATE_MISMATCH, UPGRADE_FAILED, from the result. It names the row.
+ */
+export function converting<Result>(
+  old: Earlier,
+  next: AnyService,
+  conversion: TableConversion,
+  work: () => Result,
+): () => Result {
+  const { source, change } = conversion;
+  const run = partOf(next, `the conversion of ${source.title}`, work);
+  return () => {
+    try {
+      return run();
+    } catch (cause) {
+      if (Rejection.is(cause) ? cause.code === 'DUPLICATE_KEY' : AeronError.hasCode(cause, 'INVALID_KEY')) {
+        throw misfitKey(source.field!, cause, [...old.hidden, ...next.hidden]);
+      }
+      const [row, message] = [conversion.row ?? {}, messageOf(cause)];
+      if (change.converters.length === 0 || AeronError.hasCode(cause, 'INVALID_ROW')) {
+        const violation = message.replace(`invalid row for ${source.title}: `, '');
+        throw new AeronError('STATE_MISMATCH', rowProblem(old, next, source, row, violation));
+      }
+      const where = placeOfRow(source, row, hiderOf(old, next));
+      throw new AeronError('UPGRADE_FAILED', `converting ${where} has failed: ${message}`, { cause });
+    }
+  };
+}
+
+/** Describes a row that the schema of the next code refuses, with a remedy. */
+export function rowProblem(old: Earlier, next: AnyService, store: TableStore, row: Row, violation: string): string {
+  const hides = hiderOf(old, next);
+  // Validators may quote the value that they refuse.
+  const path = /^field '(.*?)': /.exec(violation)?.[1];
+  const isSecret = path !== undefined && (hides(store.field!) || path.split('.').some(hides));
+  const reason = isSecret ? `field '${path}'` : violation;
+  const problem = `${placeOfRow(store, row, hides)} does not match the schema of its table: ${reason}`;
+  return withRemedy(old, next, [problem])[0]!;
+}
+
+export function withRemedy(old: Pick<AnyService, 'version'>, next: AnyService, problems: readonly string[]): string[] {
+  const remedy =
+    next.version > old.version
+      ? `convert the data in migrate[${next.version - 1}]`
+      : `set version: ${old.version + 1} and convert the data in migrate[${old.version}]`;
+  return problems.map((problem) => `${problem.slice(0, MAX_PROBLEM_LENGTH)}; ${remedy}`);
+}
+
+function hiderOf(old: Earlier, next: AnyService): (name: string) => boolean {
+  return (name) => isHidden(old, name) || isHidden(next, name);
+}
+
+function placeOfRow({ field, primary: { fields } }: TableStore, row: Row, hides: (name: string) => boolean): string {
+  const values = fields.map((name) => (hides(field!) || hides(name) ? '(hidden)' : show(row[name]).slice(0, 60)));
+  return `state${propertyStep(field!)}.get(${fields.length === 1 ? values[0] : `[${values.join(', ')}]`})`;
+}
