@@ -7,6 +7,8 @@ const rules = count(
   'the rules for time zone, Math and globals that the cluster adopts, from 1 to 3; by default it keeps its own',
 );
 const dryRun = toggle('runs the checks without switching');
+const CANCELLED =
+  'Interrupted. The switch is cancelled unless it had begun; `aeron releases` shows which release is active.';
 const SOURCE =
   'The source is the TypeScript or JavaScript module that exports the service: by default aeron.service of package.json, or the ' +
   'only file in src that defines one. Building it requires the package esbuild.';
@@ -82,6 +84,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
         'deploys without asking, even if a migration loses data, or recent calls would have had different results',
       ),
       'no-compare': toggle('does not replay recent calls, which copies the latest snapshot and log to this machine'),
+      cancel: toggle('ends the deploy that is under way, such as a long change of a table, instead of beginning one'),
       service: modulePath('the running code, for the comparison in a cluster that has no release yet'),
       name,
       rules,
@@ -89,7 +92,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     summary: 'switches a running cluster to new code, without restarting its members',
     example: 'deploy --target production',
     details: `Requires a secured cluster and an operator's credential. ${SOURCE} See docs/operate/updates.md.`,
-    interrupted: 'Interrupted. `aeron releases` shows which release is active.',
+    interrupted: CANCELLED,
     outlivesReader: true,
     run: async (line) => (await import('./service/deploy.ts')).deploy(line),
   }),
@@ -117,7 +120,7 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     summary: 'switches a running cluster back to an earlier release, if the state still fits it',
     example: 'rollback --target production',
     details: 'It changes the code, and undoes no call. See docs/operate/updates.md.',
-    interrupted: 'Interrupted. `aeron releases` shows which release is active.',
+    interrupted: CANCELLED,
     outlivesReader: true,
     run: async (line) => (await import('./service/rollback.ts')).rollback(line),
   }),

@@ -6,7 +6,7 @@ import { callerOf, requestEffects } from '../kit/client/mod.ts';
 import { parseRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
-import { deployWith, packageRootOf, releasesWith, type SwitchOptions } from '../operations/internal.ts';
+import { cancelWith, deployWith, packageRootOf, releasesWith, type SwitchOptions } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type Checkpoint, DevHistory } from './dev-history.ts';
@@ -115,11 +115,14 @@ export class DevCluster {
     release: Release,
     effects: string,
     confirmMigration: SwitchOptions['confirmMigration'],
+    onConverting: (text: string) => void,
   ): Promise<boolean> {
     const { changed } = await deployWith(this.#client!, release, {
-      onCopy: false,
+      // A copy takes long to start, and is worth it only for a migration.
+      onCopy: release.version > callerOf(this.#client!).latestFacts!.version,
       dropUnusedFields: true,
       confirmMigration,
+      onConverting,
     });
     const [active, before] = changed ? await releasesWith(this.#client!) : [];
     if (active?.undoPosition !== undefined && before !== undefined) {
@@ -128,6 +131,11 @@ export class DevCluster {
     this.#store('active', release);
     this.#store('effects', { bytes: Buffer.from(effects) });
     return changed;
+  }
+
+  /** Makes a running `deploy` fail, unless its switch has begun. */
+  cancelDeploy(): void {
+    cancelWith(this.#client!).catch(() => {}); // `deploy` reports the outcome.
   }
 
   /**

@@ -263,8 +263,11 @@ export class DevServer {
         await this.#effects.stop(); // The old functions must not get the effects of the new release.
       }
       const accepted = lossy?.isAccepted && lossy.hash === release.hash ? lossy.losses : [];
-      const isChanged = await this.#cluster.deploy(release, effects, (report) =>
-        this.#confirm(report, release, accepted),
+      const isChanged = await this.#cluster.deploy(
+        release,
+        effects,
+        (report) => this.#confirm(report, release, accepted),
+        (text) => this.#onConverting(text),
       );
       this.#offered = undefined;
       this.#http.service = service;
@@ -274,6 +277,14 @@ export class DevServer {
     }
     if (isReloaded) {
       this.#options.onEvent({ kind: 'reloaded', part: 'effects' });
+    }
+  }
+
+  /** A save cancels a long change, whose result it would replace. */
+  #onConverting(text: string): void {
+    this.#options.onEvent({ kind: 'note', text });
+    if (this.#serviceWatch!.isOutdated) {
+      this.#cluster.cancelDeploy();
     }
   }
 

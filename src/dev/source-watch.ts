@@ -56,6 +56,11 @@ export class SourceWatch {
     }
   }
 
+  /** Whether a file has changed since the last build read it. */
+  get isOutdated(): boolean {
+    return [...(this.#stamps ?? [])].some(([path, stamp]) => stampOf(path) !== stamp);
+  }
+
   /** Makes the next poll build, although no file has changed. */
   invalidate(): void {
     this.#stamps = undefined;

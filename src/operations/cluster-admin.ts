@@ -135,7 +135,7 @@ export class ClusterAdmin {
   /** Switches back to an earlier release, if the state still fits it. @throws AeronError MISSING_RELEASE; as `deploy` */
   async rollback(options: RollbackOptions = {}): Promise<SwitchResult> {
     checkNames('rollback', options, { ...SWITCH_OPTIONS, to: true });
-    return withClient(this.#options, (client) => rollBackWith(client, options));
+    return withClient(this.#options, (client) => rollBackWith(client, { ...options, signal: this.#options.signal }));
   }
 
   /** Lists the last 100 switches to a release, newest first. */

@@ -11,6 +11,7 @@ import {
   type MigrationReport,
   NOT_SECURED,
   nameOfRelease,
+  pauseSentence,
   RELEASE_CALL,
   type ReleaseRequest,
   type ReleaseStatus,
@@ -75,6 +76,12 @@ export interface SwitchResult {
 
 interface Plan extends SwitchOptions {
   readonly platform?: Platform;
+  /** After it is aborted, no further attempt begins. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called before each trial, when the cluster has accepted the operator. */
+  readonly onTrial?: () => void;
+  /** Gets the progress of converting tables, in place of `onProgress`. */
+  readonly onConverting?: (text: string) => void;
 }
 
 interface DeployPlan extends Plan {
@@ -87,6 +94,12 @@ interface DeployPlan extends Plan {
 /** How a release fails to load if it calls an export of aeron-ts/kit that the leader does not have. */
 const MISSING_EXPORT = /\bimport_kit\d*\.\w+\) is not a function/;
 
+/** The codes with which a deploy ends. */
+const FAILURES = /^(DEPLOY_\w+|\w+_RELEASE|RELEASE_LOAD_FAILED|STATE_MISMATCH|UPGRADE_FAILED|WRONG_SERVICE|DATA_LOSS)$/;
+
+/** The id of the last deploy that each client has begun. */
+const begunIds = new WeakMap<object, number>();
+
 type Target = Pick<Release, 'hash' | 'version'> & { readonly bytes?: Uint8Array };
 
 /** Lists the switches, newest first, through a client of `connect`. */
@@ -98,6 +111,39 @@ export async function releasesWith(client: object): Promise<ReleaseInfo[]> {
     const hasRules = index === 0 && release?.hash === each.hash;
     return { ...each, active: index === 0, ...(hasRules && { rules: release.rules }), ...(replaced && { replaced }) };
   });
+}
+
+/** Returns the deploy that is under way. A cluster before log format 9 does not tell. */
+export async function pendingDeployWith(client: object): Promise<ReleaseStatus['pending']> {
+  return (await sendIfSupported(client, { kind: 'list' }))?.pending;
+}
+
+/**
+ * Cancels the last deploy of this client, or else the one that is under way, unless its switch has begun. Resolves after its end.
+ */
+export async function cancelWith(client: object, platform?: Platform): Promise<'cancelled' | 'ended' | 'none'> {
+  const id = begunIds.get(client) ?? (await pendingDeployWith(client))?.id;
+  if (id === undefined) {
+    return 'none';
+  }
+  try {
+    // A new leader may not have seen the request.
+    while ((await send(client, { kind: 'cancel', id })).stage !== undefined) {
+      await sleep(MAX_POLL_MS, platform);
+    }
+    return 'ended';
+  } catch (error) {
+    // Any outcome but a switch leaves the previous code serving.
+    if (!AeronError.is(error) || !FAILURES.test(error.code) || error.message.includes(NOT_SECURED.message)) {
+      throw error;
+    }
+    return 'cancelled';
+  }
+}
+
+/** Whether this client has begun a deploy, which `cancelWith` would end. */
+export function hasBegunDeploy(client: object): boolean {
+  return begunIds.has(client);
 }
 
 /** Deploys through a client of `connect` that has an operator's key. */
@@ -183,19 +229,24 @@ async function switchTo(
   }
   const deploy = new Deploy(client, isStored ? { hash, version } : target, active?.hash, plan);
   const isLater = version > (active?.version ?? callerOf(client).latestFacts!.version);
-  if (dryRun || review !== undefined || (isLater && plan.confirmMigration !== undefined)) {
-    onProgress?.(`Trying ${nameOfRelease(hash)} on a copy of the state.`);
-    await deploy.run(true);
-    if (isLater && active !== undefined && !deploy.hasReport) {
-      onProgress?.('The leader runs an earlier aeron-ts, which does not report what a migration loses.');
+  try {
+    if (dryRun || review !== undefined || (isLater && plan.confirmMigration !== undefined)) {
+      onProgress?.(`Trying ${nameOfRelease(hash)} on a copy of the state.`);
+      await deploy.run(true);
+      if (isLater && active !== undefined && !deploy.hasReport) {
+        onProgress?.('The leader runs an earlier aeron-ts, which does not report what a migration loses.');
+      }
+      await review?.();
     }
-    await review?.();
+    if (dryRun) {
+      return { hash, version, changed: false, position: undefined };
+    }
+    onProgress?.(`Switching to ${nameOfRelease(hash)}.`);
+    await deploy.run(false);
+  } catch (error) {
+    await deploy.abandon();
+    throw error;
   }
-  if (dryRun) {
-    return { hash, version, changed: false, position: undefined };
-  }
-  onProgress?.(`Switching to ${nameOfRelease(hash)}.`);
-  await deploy.run(false);
   const { position } = (await releasesWith(client)).find((each) => each.hash === hash)!;
   return { hash, version, changed: active?.hash !== hash, position };
 }
@@ -208,6 +259,9 @@ class Deploy {
   readonly #target: Target;
   readonly #replaces: string | undefined;
   readonly #plan: Plan;
+  /** The deploy whose trial has passed, and whose converted tables the leader keeps for the next one. */
+  #reviewedId: number | undefined;
+  #progress: string | undefined;
 
   constructor(client: object, target: Target, replaces: string | undefined, plan: Plan) {
     this.#client = client;
@@ -220,7 +274,10 @@ class Deploy {
     const { bytes = new Uint8Array() } = this.#target;
     for (let attempt = 1, trials = 0; ; attempt++) {
       try {
+        this.#plan.signal?.throwIfAborted();
+        this.#reviewedId = undefined;
         const id = await this.#begin(dryRun, bytes.length);
+        begunIds.set(this.#client, id);
         // No code leaves this process before the leader has confirmed that the cluster is secured.
         await this.#until(id, (stage) => stage !== 'requested');
         const offsets = Array.from({ length: Math.ceil(bytes.length / CHUNK_LENGTH) }, (_, i) => i * CHUNK_LENGTH);
@@ -230,10 +287,12 @@ class Deploy {
           ),
         );
         trials++;
+        this.#plan.onTrial?.();
         return await this.#until(id, (stage) => stage === undefined);
       } catch (error) {
         const report = reportIn(error);
         if (report !== undefined) {
+          this.#reviewedId = begunIds.get(this.#client);
           await this.#confirm(report);
           return dryRun ? undefined : this.run(false);
         }
@@ -258,9 +317,24 @@ class Deploy {
     }
   }
 
+  /** Lets the leader free the converted tables. It does so by itself after ten minutes. */
+  async abandon(): Promise<void> {
+    const id = this.#reviewedId;
+    if (id !== undefined) {
+      await Promise.race([send(this.#client, { kind: 'cancel', id }).catch(() => {}), this.#sleep(MAX_POLL_MS)]);
+    }
+  }
+
   /** @throws AeronError DATA_LOSS, DEPLOY_REFUSED */
   async #confirm(report: MigrationReport): Promise<void> {
     const { confirmMigration, dryRun, onProgress } = this.#plan;
+    const pause = pauseSentence(report);
+    if (pause !== undefined) {
+      onProgress?.(pause);
+    }
+    if (report.toVersion === report.fromVersion) {
+      return;
+    }
     const isLossy = undeclaredIn(report).length > 0;
     const advice = `Correct it, or if that is intended, add ${declarationOf(report)} to the definition`;
     if (confirmMigration === undefined && isLossy && !report.requiresDeclaration) {
@@ -285,6 +359,7 @@ class Deploy {
       onCopy,
       dropUnusedFields,
       acceptedLosses: this.#acceptedLosses,
+      reviews: this.#plan.dryRun ? 'only' : 'then deploys',
     } as const;
     for (let poll = 0; poll < FORMAT_POLLS; poll++) {
       const status = await sendIfSupported(this.#client, request);
@@ -308,15 +383,27 @@ class Deploy {
   }
 
   async #until(id: number, isReached: (stage: ReleaseStatus['stage']) => boolean): Promise<void> {
-    for (let ms = 4; !isReached((await send(this.#client, { kind: 'status', id })).stage); ms *= 1.5) {
+    const { onProgress, onConverting = onProgress } = this.#plan;
+    for (let ms = 4; ; ms *= 1.5) {
+      const { stage, progress } = await send(this.#client, { kind: 'status', id });
+      if (isReached(stage)) {
+        return;
+      }
+      if (progress !== undefined && progress !== this.#progress) {
+        this.#progress = progress;
+        onConverting?.(printable(progress));
+      }
       await this.#sleep(Math.min(ms, MAX_POLL_MS));
     }
   }
 
   #sleep(ms: number): Promise<void> {
-    const { scheduler } = this.#plan.platform ?? defaultPlatform();
-    return new Promise((resolve) => scheduler.after(ms, resolve, { keepAlive: true }));
+    return sleep(ms, this.#plan.platform);
   }
+}
+
+function sleep(ms: number, { scheduler }: Platform = defaultPlatform()): Promise<void> {
+  return new Promise((resolve) => scheduler.after(ms, resolve, { keepAlive: true }));
 }
 
 function send(client: object, request: ReleaseRequest): Promise<ReleaseStatus> {

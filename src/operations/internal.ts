@@ -6,7 +6,7 @@ export { completeBackup } from './complete-backup.ts';
 export { parseAddresses } from './connection.ts';
 export { type BackupEvents, BackupStore } from './continuous/mod.ts';
 export { CredentialFolder } from './credential-folder.ts';
-export { deployWith, releasesWith } from './deploy.ts';
+export { cancelWith, deployWith, pendingDeployWith, releasesWith } from './deploy.ts';
 export { manageEffects } from './manage-effects.ts';
 export * from './mod.ts';
 export { copyForReading, followForReading } from './reading-copy.ts';
@@ -30,5 +30,5 @@ export {
   readUploadKey,
 } from './store/mod.ts';
 export { backUpToStore, type ContinuousBackup, prepareContinuousBackup } from './store-backup.ts';
-export { backUp, hasWrongClock } from './take-backup.ts';
+export { hasWrongClock } from './take-backup.ts';
 export { systemClock, type WaitClock, type Waiter, waitUntil } from './waiter.ts';

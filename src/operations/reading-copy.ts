@@ -9,7 +9,7 @@ import type { When } from '../kit/history/mod.ts';
 import { writeServiceNote } from '../kit/host/mod.ts';
 import { launchStandbyIn, watchStandby } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { copyFromCluster } from './backup/mod.ts';
+import { type ClusterCopy, copyFromCluster } from './backup/mod.ts';
 import { type AdminOptions, type Connection, openConnection, parseAddresses } from './connection.ts';
 
 const MAX_ATTEMPTS = 3;
@@ -24,14 +24,14 @@ export async function copyForReading(
   directory: string,
   from: When | undefined,
   warn: (sentence: string) => void,
-): Promise<void> {
+): Promise<ClusterCopy> {
   await using connection = await openConnection(admin);
   for (let attempt = 1; ; attempt++) {
     try {
       const since = from && (await connection.run(positionBefore(connection, from)));
-      const { offer } = await connection.run(copyFromCluster(connection, directory, since, false));
-      noteService(directory, offer, connection);
-      return;
+      const copy = await connection.run(copyFromCluster(connection, directory, since, true));
+      noteService(directory, copy.offer, connection);
+      return copy;
     } catch (error) {
       if (attempt === MAX_ATTEMPTS || !isOfOneMember(error)) {
         throw error;

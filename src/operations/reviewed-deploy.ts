@@ -1,22 +1,24 @@
-import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { AeronError } from '../agrona/internal.ts';
-import { checkRules, keepRelease, parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
+import { checkRules, parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
-import { type WhatIf, whatIf } from '../kit/history/mod.ts';
+import type { WhatIf } from '../kit/history/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { withTemporaryDirectory } from './backup-folder.ts';
 import { connectUnlessUnavailable } from './connect-unless-unavailable.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
-import { deployWith, releasesWith, type SwitchOptions, type SwitchResult } from './deploy.ts';
-import { backUp } from './take-backup.ts';
+import {
+  cancelWith,
+  deployWith,
+  hasBegunDeploy,
+  releasesWith,
+  type SwitchOptions,
+  type SwitchResult,
+} from './deploy.ts';
+import { RecentCalls } from './recent-calls.ts';
 
-/** The length of the log that counts as recent: some 100,000 calls. */
-const RECENT_LENGTH = 16 * 1024 ** 2;
-const MAX_LISTED_CALLS = 10;
-const REVIEW_MS = 20_000;
-const PROGRESS_INTERVAL_MS = 3000;
-/** Ends a handler that never returns. */
-const COMPARE_TIMEOUT_MS = 300_000;
+/** How long an aborted deploy waits for the cluster to cancel it. */
+const CANCEL_MS = 2000;
 
 export const SWITCH_OPTIONS = {
   dryRun: true,
@@ -53,35 +55,42 @@ export async function deploy(
   const rules = checkRules(options.rules);
   const release =
     file instanceof Uint8Array ? parseRelease(new Uint8Array(file)) : readRelease(String(file), nativePlatform().files);
-  const { compare = true, confirm, dryRun, service, onProgress } = options;
+  const { compare = true, confirm, dryRun, service, onProgress = () => {} } = options;
+  const { signal } = admin;
   return withClient(admin, async (client) => {
-    let comparison: WhatIf | undefined;
-    const review = async (deployed: Release): Promise<void> => {
-      const [active] = await releasesWith(client);
-      if (!active?.stored && service === undefined) {
-        onProgress?.(
-          'No calls are compared, because the cluster does not store its current code. --service names that code.',
-        );
-        return;
+    if (!compare) {
+      return { ...(await deployWith(client, release, { ...options, rules, signal })), comparison: undefined };
+    }
+    const [active] = await releasesWith(client);
+    return withTemporaryDirectory(async (directory) => {
+      let calls: RecentCalls | undefined;
+      let comparison: WhatIf | undefined;
+      const onTrial = (): void => {
+        calls ??= active?.stored || service !== undefined ? new RecentCalls(admin, directory, onProgress) : undefined;
+      };
+      const review = async (deployed: Release): Promise<void> => {
+        if (calls === undefined) {
+          onProgress(
+            'No calls are compared, because the cluster does not store its current code. --service names that code.',
+          );
+          return;
+        }
+        onProgress("Replaying recent calls on this machine, with the cluster's code and with the new release.");
+        comparison = await calls.compare(deployed, active?.position ?? 0, active?.stored ? undefined : service);
+        if (confirm !== undefined && !(await confirm(comparison)) && !dryRun) {
+          throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
+        }
+      };
+      try {
+        return { ...(await deployWith(client, release, { ...options, rules, signal, onTrial, review })), comparison };
+      } finally {
+        await calls?.[Symbol.asyncDispose]();
       }
-      onProgress?.("Replaying recent calls on this machine, with the cluster's code and with the new release.");
-      comparison = await compareCalls(
-        admin,
-        deployed,
-        active?.position ?? 0,
-        active?.stored ? undefined : service,
-        onProgress,
-      );
-      if (confirm !== undefined && !(await confirm(comparison)) && !dryRun) {
-        throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
-      }
-    };
-    const result = await deployWith(client, release, { ...options, rules, review: compare ? review : undefined });
-    return { ...result, comparison };
+    });
   });
 }
 
-/** Connects to the kit service of a cluster for one operation. */
+/** Connects to the kit service of a cluster for one operation. The signal also cancels a deploy that the operation has begun. */
 export async function withClient<T>(
   { members, credentials, credentialsSupplier, signal }: AdminOptions,
   operate: (client: object) => Promise<T>,
@@ -94,7 +103,12 @@ export async function withClient<T>(
     ...(signal && { signal }),
     ...(credentialsSupplier && { credentialsSupplier }),
   });
-  const abort = () => void client.close();
+  const abort = async (): Promise<void> => {
+    if (hasBegunDeploy(client)) {
+      await Promise.race([cancelWith(client).catch(() => {}), setTimeout(CANCEL_MS, undefined, { ref: false })]);
+    }
+    await client.close();
+  };
   signal?.addEventListener('abort', abort);
   try {
     return await operate(client);
@@ -103,35 +117,4 @@ export async function withClient<T>(
   } finally {
     signal?.removeEventListener('abort', abort);
   }
-}
-
-/** @param activeSince calls before this position are left out, because the active code may answer them differently too */
-function compareCalls(
-  admin: AdminOptions,
-  release: Release,
-  activeSince: number,
-  module: string | undefined,
-  report: DeployOptions['onProgress'],
-): Promise<WhatIf> {
-  return withTemporaryDirectory(async (temporary) => {
-    const { directory, position, startPosition } = await backUp(admin, { to: join(temporary, 'backups') }, false);
-    const other = keepRelease(release, temporary, nativePlatform().files);
-    const from = { position: 1 + Math.max(activeSince, startPosition, position - RECENT_LENGTH) };
-    const timeout = AbortSignal.timeout(COMPARE_TIMEOUT_MS);
-    const signal = admin.signal ? AbortSignal.any([admin.signal, timeout]) : timeout;
-    let reportedMs = performance.now();
-    const onProgress = ({ done, total }: { readonly done: number; readonly total: number }) => {
-      if (done < total && performance.now() - reportedMs >= PROGRESS_INTERVAL_MS) {
-        reportedMs = performance.now();
-        report?.(`Replayed ${Math.floor((100 * done) / total)}%.`);
-      }
-    };
-    return whatIf(
-      { directory, module },
-      { other, from, reviewMs: REVIEW_MS, onProgress, limit: MAX_LISTED_CALLS, signal },
-    ).catch((error) => {
-      const message = `replaying recent calls took more than ${COMPARE_TIMEOUT_MS / 1000} s; look for an endless loop, or use --no-compare`;
-      throw timeout.aborted ? new AeronError('DEPLOY_REFUSED', message) : error;
-    });
-  });
 }

@@ -56,7 +56,7 @@ export interface BackupResult extends TakenBackup {
   readonly deleted: readonly string[];
 }
 
-export async function backUp(admin: AdminOptions, options: BackupOptions, withUndo = true): Promise<BackupResult> {
+export async function backUp(admin: AdminOptions, options: BackupOptions): Promise<BackupResult> {
   const { count, ageMs } = checkBackupOptions(options);
   const { to: folder } = options;
   if (options.key !== undefined) {
@@ -73,7 +73,7 @@ export async function backUp(admin: AdminOptions, options: BackupOptions, withUn
       join(folder, (hasWrongClock(info) ? info.clusterTime! : info.taken).replaceAll(':', '-'));
     const backup = await fillFolder(
       folder,
-      (directory) => copyInto(directory, admin, options.releases, since, withUndo),
+      (directory) => copyInto(directory, admin, options.releases, since),
       (directory, info) => {
         refuseOtherLog(folder, { ...info, directory });
         nativePlatform().files.rename(directory, directoryOf(info));
@@ -133,12 +133,11 @@ async function copyInto(
   admin: AdminOptions,
   releases?: string,
   since?: number,
-  withUndo = true,
 ): Promise<TakenBackup> {
   const releaseFiles = releases === undefined ? [] : releaseFilesAt(releases);
   const taken = new Date().toISOString();
   await using connection = await openConnection(admin);
-  const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since, withUndo));
+  const { log, offer, startPosition } = await connection.run(copyFromCluster(connection, directory, since));
   const info: BackupInfo = {
     taken,
     ...(offer.timeMs !== undefined && { clusterTime: new Date(offer.timeMs).toISOString() }),

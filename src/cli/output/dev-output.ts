@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
 import { type ListenAddress, messageOf, printableLines } from '../../agrona/internal.ts';
 import type { DevEvent, RunningService } from '../../dev/mod.ts';
-import { reportLines } from '../../kit/host/mod.ts';
+import { type MigrationReport, pauseSentence, reportLines } from '../../kit/host/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { attachHint } from '../inspect-flags.ts';
 import { releaseText } from './release-output.ts';
@@ -11,6 +11,8 @@ import { aligned, emphasised } from './terminal.ts';
 const FOREIGN_FRAME = /\n\s+at (.*\b(file|node):.*|.*<anonymous>\)?)$/gm;
 /** Members often log the same warning at about the same time. */
 const ECHO_MS = 2000;
+
+const LONG_PAUSE_MS = 500;
 
 /** What `aeron dev` prints. */
 export class DevOutput {
@@ -85,7 +87,7 @@ export class DevOutput {
         log(event.text);
         break;
       case 'migration':
-        log(reportLines(event.report).join('\n  '));
+        log([...reportLines(event.report), ...longPause(event.report)].join('\n  '));
         break;
       case 'restored':
         log(`Went back to ${releaseText(event.release)} and its data, without ${event.laterCallCount} later call(s)`);
@@ -176,4 +178,8 @@ function logError(title: string, ...details: readonly string[]): void {
 
 function now(): string {
   return new Date().toTimeString().slice(0, 8);
+}
+
+function longPause(report: MigrationReport): string[] {
+  return report.isBlocking && report.pauseMs! >= LONG_PAUSE_MS ? [pauseSentence(report)!] : [];
 }

@@ -1,6 +1,6 @@
 import { printable } from '../../agrona/internal.ts';
 import { NEWEST_RULES } from '../../kit/code/release/mod.ts';
-import { ClusterAdmin, type ReleaseInfo } from '../../operations/internal.ts';
+import { pendingDeployWith, type ReleaseInfo, releasesWith, withClient } from '../../operations/internal.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { exactTime } from '../moments.ts';
@@ -13,7 +13,9 @@ export async function releases(line: AdminLine<{ json: boolean }>): Promise<numb
   if (line.words.length !== 1) {
     throw new UsageError('needs the members of the cluster, as in: aeron releases a:9000,b:9000,c:9000');
   }
-  const listed = await new ClusterAdmin(await adminOptionsOf(line)).releases();
+  const [listed, pending] = await withClient(await adminOptionsOf(line), (client) =>
+    Promise.all([releasesWith(client), pendingDeployWith(client)]),
+  );
   const rows = listed.map((each) => [
     shortHash(each.hash),
     String(each.version),
@@ -23,11 +25,18 @@ export async function releases(line: AdminLine<{ json: boolean }>): Promise<numb
     statusOf(each),
   ]);
   if (line.flags.json) {
-    printLines([jsonLine({ releases: listed })]);
+    printLines([jsonLine({ releases: listed, ...(pending && { pending }) })]);
   } else if (rows.length === 0) {
     console.log('The service has no releases yet. `aeron deploy` activates the first one.');
   } else {
     printLines(aligned([['release', 'version', 'since', 'position', 'by', 'status'], ...rows]));
+  }
+  if (pending !== undefined && !line.flags.json) {
+    const { hash, by, progress = '' } = pending;
+    printLines([
+      printable(`Release ${shortHash(hash)} is being deployed by '${by}'. ${progress}`.trim()),
+      '`aeron deploy --cancel` ends that.',
+    ]);
   }
   return 0;
 }

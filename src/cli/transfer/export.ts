@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { AeronError, printable } from '../../agrona/internal.ts';
 import { readTable, type Source, type When } from '../../kit/history/mod.ts';
 import type { TextOptions } from '../../kit/transfer/mod.ts';
-import { backUp, withTemporaryDirectory } from '../../operations/internal.ts';
+import { copyForReading, withTemporaryDirectory } from '../../operations/internal.ts';
 import { writePrivateFile } from '../../platform/native/internal.ts';
 import type { AdminLine } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
@@ -51,8 +50,8 @@ async function withSource<T>(line: Line, read: (source: Source) => Promise<T>): 
   }
   const connection = await connectionOf(line);
   note("Copying the latest snapshot and log, to replay them on this machine with the cluster's code.");
-  return withTemporaryDirectory(async (temporary) => {
-    const { directory } = await backUp(connection, { to: join(temporary, 'backups') }, false);
+  return withTemporaryDirectory(async (directory) => {
+    await copyForReading(connection, directory, undefined, note);
     return read({ directory, module: service });
   });
 }

@@ -114,11 +114,25 @@ export async function callAt(
  * Applies a part of the log to another version of the service, and returns the calls and values that would differ.
  * @throws as `openState`
  */
-export async function whatIf(
-  source: Source,
-  { onProgress, signal, ...options }: WhatIfOptions & Watch<WhatIfProgress>,
-): Promise<WhatIf> {
-  return replaying(signal, (replayer) => replayer.run('whatIf', [source, checked(options)], onProgress));
+export async function whatIf(source: Source, options: WhatIfOptions & Watch<WhatIfProgress>): Promise<WhatIf> {
+  options.signal?.throwIfAborted();
+  return prepareWhatIf().run(source, options);
+}
+
+/** Starts the process for one `whatIf`, which takes half a second. It ends with `run` or `close`. */
+export function prepareWhatIf(): { run: typeof whatIf; close(): Promise<void> } {
+  const replayer = newReplayer(undefined);
+  return {
+    async run(source, { onProgress, signal, ...options }) {
+      try {
+        signal?.throwIfAborted();
+        return await untilAborted(replayer, signal, replayer.run('whatIf', [source, checked(options)], onProgress));
+      } finally {
+        await replayer.close();
+      }
+    },
+    close: () => replayer.close(),
+  };
 }
 
 /**

@@ -29,7 +29,16 @@
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */
 export { moduleOf, releaseIn } from './code.ts';
-export { callAt, historyOf, openState, readTable, type StateView, type Watch, whatIf } from './history.ts';
+export {
+  callAt,
+  historyOf,
+  openState,
+  prepareWhatIf,
+  readTable,
+  type StateView,
+  type Watch,
+  whatIf,
+} from './history.ts';
 export { countCalls } from './kit-messages.ts';
 export { type MessageOptions, messagesOf, sbeText } from './messages.ts';
 export { parsePath } from './path.ts';

@@ -37,9 +37,11 @@ export class ArchiveCopy {
   readonly archiveDir: string;
   readonly catalog: Catalog;
   readonly #markFile: ArchiveMarkFile;
+  readonly #recordHashes: boolean;
 
   /** @throws AeronError ACTIVE_MARK_FILE when an archive is running there */
-  constructor(platform: Platform, archiveDir: string, catalogFileSyncLevel = 0) {
+  constructor(platform: Platform, archiveDir: string, catalogFileSyncLevel = 0, recordHashes = true) {
+    this.#recordHashes = recordHashes;
     this.platform = platform;
     this.archiveDir = archiveDir;
     platform.files.makeDirectories(archiveDir);
@@ -56,7 +58,7 @@ export class ArchiveCopy {
       platform,
       archiveDir,
       catalogFileSyncLevel,
-      recordHashes: true,
+      recordHashes,
       errorHandler: rethrowingErrorHandler,
     });
   }
@@ -73,7 +75,7 @@ export class ArchiveCopy {
       termBufferLength,
       segmentFileLength,
       fileSyncLevel: 0,
-      recordHashes: true,
+      recordHashes: this.#recordHashes,
       errorHandler: rethrowingErrorHandler,
     });
     writer.init();

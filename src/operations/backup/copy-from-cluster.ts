@@ -44,14 +44,15 @@ export interface ClusterCopy {
  *
  * @param since the log position that the last backup has reached. The new one also gets the log since then, with a snapshot
  *   from before, as far as the members have them. Without it, it begins at the latest snapshot.
- * @param withUndo whether it also reaches back to before the recent migrations
+ * @param isForReading whether it serves only one replay, which checks the snapshot that it loads. Otherwise it gets hashes, its
+ *   snapshots are checked at once, and it reaches back to before the recent migrations.
  * @throws AeronError BACKUP_FAILED; ClusterError BACKUP_REFUSED, INVALID_SNAPSHOT, DAMAGED_LOG; ArchiveError
  */
 export function* copyFromCluster(
   asking: Asking,
   directory: string,
   since?: number,
-  withUndo = true,
+  isForReading = false,
 ): Procedure<ClusterCopy> {
   const { platform } = asking.context;
   let answer = yield* findSource(asking);
@@ -60,10 +61,16 @@ export function* copyFromCluster(
     using member = yield* MemberArchive.connect(asking, answer);
     const from = Math.min(
       since ?? Infinity,
-      (withUndo ? member.offer.undoPoints?.[0]?.position : undefined) ?? Infinity,
+      (isForReading ? undefined : member.offer.undoPoints?.[0]?.position) ?? Infinity,
     );
     try {
-      return yield* copyOffer(platform, member, directory, purges < ATTEMPTS_WITH_OLD_LOG ? from : undefined);
+      return yield* copyOffer(
+        platform,
+        member,
+        directory,
+        isForReading,
+        purges < ATTEMPTS_WITH_OLD_LOG ? from : undefined,
+      );
     } catch (error) {
       // A pause of one second, on either side, can end the connection.
       const isCutOff = !member.archive.controlResponsePoller.subscription.isConnected && error instanceof ArchiveError;
@@ -91,6 +98,7 @@ function* copyOffer(
   platform: Platform,
   member: MemberArchive,
   directory: string,
+  isForReading: boolean,
   since?: number,
 ): Procedure<ClusterCopy> {
   const { archive, offer } = member;
@@ -101,7 +109,7 @@ function* copyOffer(
   for (const { recordingId } of snapshots) {
     ranges.push({ recordingId, from: 0, to: yield* archive.getStopPosition(recordingId) });
   }
-  const copy = new ArchiveCopy(platform, `${directory}/archive`);
+  const copy = new ArchiveCopy(platform, `${directory}/archive`, 0, !isForReading);
   try {
     const [logId, ...ids] = yield* copyRecordings(member, copy, ranges);
     const copies = snapshots.map(
@@ -113,7 +121,7 @@ function* copyOffer(
       }),
     );
     const copiesAt = (position: number): EntryFields[] => copies.filter(({ logPosition }) => logPosition === position);
-    for (const position of new Set(copies.map(({ logPosition }) => logPosition))) {
+    for (const position of isForReading ? [] : new Set(copies.map(({ logPosition }) => logPosition))) {
       checkSnapshots(copy, copiesAt(position));
     }
     const first = copiesAt(startPosition).find(({ serviceId }) => serviceId === CONSENSUS_MODULE_SERVICE_ID);

@@ -5,7 +5,7 @@
  * `Platform`, so it also runs in the simulation.
  */
 export { ArchiveCopy } from './archive-copy.ts';
-export { chooseStart, copyFromCluster } from './copy-from-cluster.ts';
+export { type ClusterCopy, chooseStart, copyFromCluster } from './copy-from-cluster.ts';
 export { readLog, readRecording } from './read-log.ts';
 export { readState, type SavedState, serviceIn, withWholeLog, writeRecordingLog } from './saved-state.ts';
 export { copyState, syncTree, writeMember } from './write-member.ts';
