@@ -92,9 +92,11 @@ export function answerText(answer: Answer): string {
 }
 
 export function changeLines({ changes, moreChanges }: Call): string[] {
-  const changeText = ({ path, before, after }: Change) =>
-    `${path || 'state'}: ${valueText(before)} -> ${valueText(after)}`;
   return [...changes.map(changeText), ...(moreChanges > 0 ? [`and ${moreChanges} more changes`] : [])];
+}
+
+function changeText({ path, before, after }: Change): string {
+  return `${path || 'state'}: ${valueText(before)} -> ${valueText(after)}`;
 }
 
 function outputLines({ outputs = [] }: Call): string[] {
@@ -129,7 +131,7 @@ function withJsonValues(part: unknown): unknown {
 }
 
 /** Formats a call, and what each version has done in it. */
-export function differenceLines({ was, wouldBe }: CallDifference): string[] {
+export function differenceLines({ was, wouldBe, details = [] }: CallDifference): string[] {
   const side = (title: string, call: Call | undefined, shown: Call) => {
     const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
     const [first, ...rest] =
@@ -139,11 +141,16 @@ export function differenceLines({ was, wouldBe }: CallDifference): string[] {
     return [`    ${title}${first}`, ...rest.map((each) => `    ${' '.repeat(title.length)}${each}`)];
   };
   const shown = (was ?? wouldBe)!;
-  const isInvisible = side('', was, shown).join() === side('', wouldBe, shown).join();
+  const texts = [side('', was, shown).join(), side('', wouldBe, shown).join()];
+  const isInvisible = texts[0] === texts[1];
+  const isShortened = texts.some((text) => /…|more changes/.test(text));
   return [
     callText(shown),
     ...side('was:       ', was, shown),
     ...side('would be:  ', wouldBe, shown),
-    ...(isInvisible ? ['    The difference is in a hidden value, or in a part that is too long to show.'] : []),
+    ...(isInvisible || isShortened ? details.map((detail) => `    differs:   ${changeText(detail)}`) : []),
+    ...(isInvisible && details.length === 0
+      ? ['    The difference is in the order of fields, or in a part that is too long to show.']
+      : []),
   ];
 }

@@ -203,6 +203,8 @@ export interface WhatIfOptions extends Range {
 export interface CallDifference {
   readonly was?: Call;
   readonly wouldBe?: Call;
+  /** The first fields that differ, such as `result.tags[2]`: `before` is what happened, `after` what the other version has. */
+  readonly details?: readonly Change[];
 }
 
 export interface WhatIfProgress extends Progress {

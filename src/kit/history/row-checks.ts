@@ -5,6 +5,8 @@ import { differingRows, storeOf, type TableStore } from '../table/mod.ts';
 const MAX_PROBLEMS = 10;
 /** The number of rows at each end of a table that stand for its unchanged part. */
 const SAMPLE = 1000;
+/** A migration may change millions. */
+const MAX_CHANGED_ROWS = 50_000;
 
 /** The words in the source of a version. Only these count as fields; other keys are data. */
 type Words = ReadonlySet<string>;
@@ -69,7 +71,11 @@ function* checkedRows(store: TableStore, versions: readonly unknown[]): Generato
   }
   yield* store.rows(store.size - SAMPLE);
   for (const version of versions) {
+    let count = 0;
     for (const [row] of differingRows(store, storeOf(version) ?? store)) {
+      if (count++ === MAX_CHANGED_ROWS) {
+        break;
+      }
       yield row;
     }
   }

@@ -2,6 +2,7 @@ import type { AtomicBuffer } from '../../agrona/internal.ts';
 import type { Image } from '../../client/internal.ts';
 import { timestampMs } from '../../cluster/files/mod.ts';
 import type { ClientSession, Cluster } from '../../cluster/service/mod.ts';
+import { inTimeZone } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
 import { watchdog } from '../../threads/mod.ts';
@@ -13,6 +14,7 @@ import {
   decodeMessage,
   decodeSnapshot,
   encodeSnapshot,
+  guessFilled,
   isResult,
   KitService,
   type OutcomeList,
@@ -49,6 +51,8 @@ export class WatchedService implements CallObserver {
   watcher: CallWatcher | undefined;
   /** The version of the service that wrote the snapshot from which this copy has started. */
   snapshotVersion: number | undefined;
+  /** Whether `takeOver` has given rows the defaults of their new schema. */
+  hasFilledRows = false;
   readonly #code: Code;
   /** Whether this version has answered the calls of the log, so that those of other versions are refused. */
   #isOriginal = true;
@@ -93,7 +97,7 @@ export class WatchedService implements CallObserver {
   }
 
   /**
-   * Starts from the present state of another copy, as an upgrade would: the state is migrated to this version.
+   * Starts from the present state of another copy, as a deploy would: the state is migrated to this version.
    * @throws AeronError INVALID_SNAPSHOT
    */
   takeOver(other: WatchedService): void {
@@ -107,7 +111,10 @@ export class WatchedService implements CallObserver {
     this.#isOriginal = false;
     this.onStart(other.#cluster, undefined);
     const pages = holdPages(other.kit.core.state.tables.values());
-    const core = decodeSnapshot(this.#code.service, header, encodeSnapshot(other.kit.core), () => {}, undefined, pages);
+    const { service } = this.#code;
+    const work = { filled: inTimeZone(other.kit.core.timeZone, () => guessFilled(other.kit.core, service)) };
+    const core = decodeSnapshot(service, header, encodeSnapshot(other.kit.core), () => {}, undefined, pages, work);
+    this.hasFilledRows = work.filled.length > 0;
     // A placeholder has no state to continue with.
     this.kit.upgrade.use(other.#isAbsent ? continueIn(this.kit.core, core) : core);
   }

@@ -2,9 +2,10 @@ import { messageOf } from '../../agrona/internal.ts';
 import type { Report } from '../../threads/mod.ts';
 import { isReleaseFile, ownWordsOf, parseRelease, readRelease } from '../code/release/mod.ts';
 import { hashOf } from '../encoding/mod.ts';
-import { type MigrationReport, migratedCore, migrationReportOf } from '../host/mod.ts';
+import { hasStateStep, type MigrationReport, migratedCore, migrationReportOf } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
-import { type AppliedCall, BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
+import { BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
+import { type Done, detailsOf } from './call-details.ts';
 import type { Code } from './code.ts';
 import { compare } from './differences.ts';
 import type { MemberLog } from './member-log.ts';
@@ -16,8 +17,7 @@ import { Hidden } from './values.ts';
 import { WatchedService } from './watched-service.ts';
 
 /** What a version has done in a call. */
-interface Effect {
-  readonly call: AppliedCall;
+interface Effect extends Done {
   /** A hash of the answer, the outputs and the values that the call leaves. The order of its writes does not count. */
   readonly hash: number;
 }
@@ -27,6 +27,8 @@ export interface WhatIfWithMigration extends WhatIf {
   readonly migration?: MigrationReport;
 }
 
+/** The changes of one call in which a difference is looked for. */
+const MAX_WRITES = 1000;
 const OUT_OF_TIME = Symbol('out of time');
 /** The shares of the log after which a review tries again to start. */
 const LATER_STARTS: readonly number[] = [0.5, 0.9, 1];
@@ -81,9 +83,9 @@ export function compareVersions(
     );
   }
   const isReview = reviewMs !== undefined;
-  const isMigrated = Object.keys(other.service.migrate).some(
-    (version) => Number(version) >= replay.service.kit.version,
-  );
+  const isMigrated =
+    second.hasFilledRows ||
+    Object.keys(other.service.migrate).some((version) => Number(version) >= replay.service.kit.version);
   if (isReview && isMigrated) {
     warnings.push(
       'The changes of these calls to the state are not compared, because the release migrates it. `aeron what-if` shows them.',
@@ -105,7 +107,12 @@ export function compareVersions(
       const [a, b] = [was[index], wouldBe[index]];
       callCount++;
       if (a?.hash !== b?.hash && differentCallCount++ < limit) {
-        calls.push({ ...(a && { was: a.call.describe() }), ...(b && { wouldBe: b.call.describe() }) });
+        const details = a && b ? detailsOf(values, a, b) : [];
+        calls.push({
+          ...(a && { was: a.call.describe() }),
+          ...(b && { wouldBe: b.call.describe() }),
+          ...(details.length > 0 && { details }),
+        });
       }
     }
     was.length = 0;
@@ -140,7 +147,9 @@ export function compareVersions(
     });
   }
   const stored = replay.service.state;
-  const inherited = rows && isMigrated ? inheritedState(replay.service, other) : stored;
+  // Converting the rows a second time would double the time, and show nothing that the replay does not.
+  const isWhole = hasStateStep(replay.service.kit, other.service);
+  const inherited = !rows || !isMigrated ? stored : isWhole ? inheritedState(replay.service, other) : second.state;
   const rowProblems = rows?.findProblems(stored, inherited, second.state, other.service.stateSchema !== undefined);
   const migration = answersOnly || isReview ? undefined : migrationOf(replay.service, other, warnings);
   return {
@@ -212,10 +221,14 @@ function effectsOf(service: WatchedService, { original, hasChanges, hasOutputs }
   const effects: Effect[] = [];
   let changesHash = 0;
   let outputs: EncodedOutput[] | undefined;
+  let writes: Array<readonly [string, unknown]> = [];
   service.watcher = {
     path: undefined,
     detail: BRIEF,
     onChange(path, _before, after) {
+      if (hasChanges && writes.length < MAX_WRITES) {
+        writes.push([path, after]);
+      }
       const value = after instanceof Hidden ? after.value : after;
       changesHash = (changesHash + (value === NO_VALUE ? hashOf(path, 1) : hashOf(value, hashOf(path, 0)))) | 0;
     },
@@ -231,9 +244,10 @@ function effectsOf(service: WatchedService, { original, hasChanges, hasOutputs }
         call.outputs = outputs?.sort(([kindA, a], [kindB, b]) =>
           kindA + a < kindB + b ? -1 : kindA + a > kindB + b ? 1 : 0,
         );
-        effects.push({ call, hash: hashOf(outputs, hashOf(outcome, hasChanges ? changesHash : 0)) });
+        effects.push({ call, writes, hash: hashOf(outputs, hashOf(outcome, hasChanges ? changesHash : 0)) });
       }
       outputs = undefined;
+      writes = [];
       changesHash = 0;
     },
   };
