@@ -5,15 +5,15 @@ import {
   keepRelease,
   loadRelease,
   type Release,
-  type Rules,
   setRestoreMark,
 } from '../../../src/kit/code/release/mod.ts';
-import { KitService } from '../../../src/kit/host/mod.ts';
+import { KitService, type ReleaseSource } from '../../../src/kit/host/mod.ts';
 import { releaseStoreOf } from '../../../src/kit/member/member-releases.ts';
 import { connect } from '../../../src/kit/mod.ts';
-import { deployWith, releasesWith, rollBackWith, type SwitchOptions } from '../../../src/operations/deploy.ts';
+import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
+import { cancelWith, deployWith, releasesWith, rollBackWith } from '../../../src/operations/deploy.ts';
 import type { MemberCredentials } from '../../../src/protocol/internal.ts';
-import { SimulatedMediaDriver } from '../../../src/simulation/internal.ts';
+import { Draw, SimulatedMediaDriver } from '../../../src/simulation/internal.ts';
 import type { SuiteOptions } from '../../../src/simulation/suite.ts';
 import { IDLE_NS } from '../../idle-time.ts';
 import { cryptography, issue, MEMBER } from '../../security/keys.ts';
@@ -30,6 +30,12 @@ interface Setup extends SuiteOptions {
   readonly image?: Release;
   /** null for an unsecured cluster. */
   readonly key?: MemberCredentials | null;
+  /** Whether trials and snapshots take the way through a copy. */
+  readonly hasCopies?: boolean;
+  /** Whether a slice of a conversion has time for only one step. */
+  readonly isSlow?: boolean;
+  /** Returns why a member has no memory for so many bytes. */
+  readonly lackOfMemory?: (member: number, length: number) => string | undefined;
 }
 
 /** As with a thread, the first poll finds no result. */
@@ -39,6 +45,22 @@ function fingerprintLater(release: Release) {
   return () => (pollCount++ === 0 ? 'pending' : fingerprint);
 }
 
+/** Lets the clock of a member jump at each reading while code of a release runs in its thread. */
+function slowed(releases: ReleaseSource, service: () => KitService): ReleaseSource {
+  const runWithin: ReleaseSource['runWithin'] = (_limitMs, task) => {
+    const { clock } = service().cluster.aeron.context.platform;
+    const { nanoTime } = clock;
+    let readings = 0;
+    clock.nanoTime = () => nanoTime.call(clock) + 20e6 * readings++;
+    try {
+      task();
+    } finally {
+      clock.nanoTime = nanoTime;
+    }
+  };
+  return Object.assign(releases, { runWithin });
+}
+
 /** A simulated cluster whose members are started with release files, at first with a fee of 1. */
 export function releaseSite({
   seed = 1,
@@ -46,6 +68,9 @@ export function releaseSite({
   loss = 0,
   key = MEMBER,
   image = feesRelease(1),
+  hasCopies = false,
+  isSlow = false,
+  lackOfMemory,
   ...options
 }: Setup = {}) {
   const images = new Array<Release>(members).fill(image);
@@ -62,6 +87,7 @@ export function releaseSite({
     }
     options.onTrace?.(event);
   };
+  const draw = Draw.seeded(seed, 'copies');
   const site = new Site(
     seed,
     members,
@@ -73,14 +99,32 @@ export function releaseSite({
       keepRelease(images[id]!, DIRECTORY, platform.files);
       const credentials = hasKey[id] ? undefined : JSON.stringify({ ...MEMBER, allowPlaintext: true });
       const releases = releaseStoreOf({ ...(key && { credentials }) }, images[id], platform, fingerprintLater);
-      services[id] = new KitService(loadRelease(images[id]!), endpoints, undefined, {
+      const thread = hasCopies
+        ? new SimulatedThread(
+            draw,
+            () => world.now,
+            () => service,
+          )
+        : undefined;
+      const heap = lackOfMemory && { share: 0, collect() {}, lackOfMemory: (length = 0) => lackOfMemory(id, length) };
+      const service: KitService = new KitService(loadRelease(images[id]!), endpoints, thread, {
         verifies: true,
         directory: DIRECTORY,
-        releases,
+        releases: isSlow ? slowed(releases, () => service) : releases,
+        ...(heap && { heap }),
       });
-      return services[id];
+      services[id] = service;
+      return service;
     },
   );
+
+  const newStandbyService = (): KitService => {
+    const disk = site.world.hosts.get('disk-standby') ?? site.world.host('disk-standby', { addresses: ['10.0.3.100'] });
+    const { platform } = disk.process('store');
+    keepRelease(image, DIRECTORY, platform.files);
+    const releases = releaseStoreOf({}, undefined, platform);
+    return new KitService(loadRelease(image), [], undefined, { verifies: true, directory: DIRECTORY, releases });
+  };
 
   /** @param peer 'role:name' */
   const open = async (peer = 'operator:ops') => {
@@ -95,9 +139,10 @@ export function releaseSite({
     });
     return {
       client,
-      deploy: (release: Release, plan?: SwitchOptions & { rules?: Rules }) =>
+      deploy: (release: Release, plan?: Parameters<typeof deployWith>[2]) =>
         deployWith(client, release, { ...plan, platform }),
       rollback: (to?: string) => rollBackWith(client, { to, platform }),
+      cancel: () => cancelWith(client, platform),
       list: () => releasesWith(client),
     };
   };
@@ -146,5 +191,19 @@ export function releaseSite({
     }
   };
   const pathOf = ({ hash }: Release) => `${DIRECTORY}/releases/${hash}.release`;
-  return { site, services, hasKey, warnings, open, agree, replace, ship, filesOf, pathOf, markRestored, startAll };
+  return {
+    site,
+    services,
+    hasKey,
+    warnings,
+    open,
+    agree,
+    replace,
+    ship,
+    filesOf,
+    pathOf,
+    markRestored,
+    startAll,
+    newStandbyService,
+  };
 }

@@ -5,6 +5,10 @@ import { changesSuite } from './kit-suite.ts';
 describe('a service of the kit does what its model does while code and members change', () => {
   itPassesSeeds(changesSuite);
 
+  it('when a table changes, and the leader is killed at some stage', async () => {
+    await passes(changesSuite, 1000);
+  });
+
   it('when a member is killed in a switch', async () => {
     await passes(changesSuite, 821, 'change: addMember', 'change: removeMember', 'switch: a kill in it');
   });

@@ -1,5 +1,6 @@
 import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
 import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
+import { drawTableScenario, playTableScenario, simplerTableScenarios, TABLE_VISITS } from '../releases/table-run.ts';
 import { FAULTS, type Fault, KitRun, type KitScenario, LIMIT_FAULTS } from './kit-run.ts';
 import type { Release } from './notebook.ts';
 
@@ -20,11 +21,25 @@ export const kitSuite = suiteOf(
 );
 
 /** The same with few users, where every seed has an upgrade, hand-overs, and members that leave and join. */
-export const changesSuite = suiteOf(
+const rolloutSuite = suiteOf(
   'changes',
-  'a defined service whose version, leader and members change at the same time',
+  'a defined service whose version, tables, leader and members change at the same time',
   drawChanges,
 );
+
+/** Seeds 1000 to 1999, 3000 to 3999 and so on change a table by deploys instead. */
+const changesTable = (seed: number): boolean => Math.floor(seed / 1000) % 2 === 1;
+
+export const changesSuite = {
+  ...rolloutSuite,
+  visitable: [...rolloutSuite.visitable, ...TABLE_VISITS],
+  run: (seed: number, options: SuiteOptions = {}) =>
+    changesTable(seed) ? playTableScenario(drawTableScenario(seed), options) : rolloutSuite.run(seed, options),
+  simplify: (seed: number) =>
+    changesTable(seed)
+      ? simplest(drawTableScenario(seed), playTableScenario, simplerTableScenarios)
+      : rolloutSuite.simplify(seed),
+};
 
 function suiteOf(name: string, description: string, scenarioOf: (seed: number) => KitScenario) {
   return {
