@@ -4,15 +4,65 @@ export interface Variant {
   /** Each version after the first rewrites all orders in its migration. */
   readonly version?: number;
   readonly hasThirdIndex?: boolean;
+  /** The number of `CHANGES` that the orders have had. It decides the version. */
+  readonly changeCount?: number;
+  /** Whether those changes are written for aeron-ts 0.6.0, which has no row steps. */
+  readonly usesFrom?: boolean;
+}
+
+interface Change {
+  readonly title: string;
+  /** The last fields of the schema afterwards. */
+  readonly fields: string;
+  readonly convert?: string;
+  readonly drops?: string;
+  readonly hasThirdIndex?: true;
+}
+
+const FIRST: Change = { title: '', fields: 'quantity: int, status: z.string()' };
+const LAST_FIELDS = 'quantity: z.bigint(), stage: z.string()';
+
+/** Each applies to the result of the one before. */
+export const CHANGES: readonly Change[] = [
+  { title: 'Add a field', fields: `${FIRST.fields}, currency: z.string().default('EUR')` },
+  {
+    title: 'Rename a field',
+    fields: "quantity: int, stage: z.string(), currency: z.string().default('EUR')",
+    convert: '({ status, ...row }) => ({ ...row, stage: status })',
+  },
+  {
+    title: 'Retype a field',
+    fields: `${LAST_FIELDS}, currency: z.string().default('EUR')`,
+    convert: '(row) => ({ ...row, quantity: BigInt(row.quantity) })',
+  },
+  { title: 'Remove a field', fields: LAST_FIELDS, convert: '({ currency, ...row }) => row', drops: 'orders.currency' },
+  { title: 'Add an index', fields: LAST_FIELDS, hasThirdIndex: true },
+  { title: 'Drop an index', fields: LAST_FIELDS },
+];
+
+/** Returns the version, `migrate` and `drops`, with only the last step. */
+function migrationOf({ version, changeCount = 0, usesFrom = false }: Variant): string {
+  const wholeStep = (convert: string): string => `(old) => ({ ...old, orders: orders.from(old.orders, ${convert}) })`;
+  if (version !== undefined && version > 1) {
+    return `version: ${version}, migrate: { ${version - 1}: ${wholeStep(`(row) => ({ ...row, status: 'v${version}' })`)} }`;
+  }
+  const steps = CHANGES.slice(0, changeCount).filter(({ convert }, i) => convert || (usesFrom && i === 0));
+  const { convert = '(row) => row', drops } = steps.at(-1) ?? {};
+  const step = usesFrom ? wholeStep(convert) : `{ orders: ${convert} }`;
+  const from = steps.length;
+  return from === 0
+    ? 'version: 1'
+    : `version: ${from + 1}, migrate: { ${from}: ${step} }, drops: { ${from}: [${drops ? `'${drops}'` : ''}] }`;
 }
 
 /** Returns the source of a service with short rows in random order, long rows, timers and a slow query. */
-export function shopSource({ fee, version = 1, hasThirdIndex = false }: Variant): string {
-  const migration = `(old) => ({ ...old, orders: orders.from(old.orders, (row) => ({ ...row, status: 'v${version}' })) })`;
+export function shopSource(variant: Variant): string {
+  const change = CHANGES[(variant.changeCount ?? 0) - 1] ?? FIRST;
+  const { fee, hasThirdIndex = change.hasThirdIndex } = variant;
   return `import { defineService, table } from 'aeron-ts/kit';
     import * as z from 'zod';
     const int = z.number().int();
-    const orders = table(z.object({ id: int, owner: z.string(), at: int, price: int, quantity: int, status: z.string() }), {
+    const orders = table(z.object({ id: int, owner: z.string(), at: int, price: int, ${change.fields} }), {
       key: 'id',
       indexes: { byOwner: ['owner', 'at'], byPrice: 'price', ${hasThirdIndex ? "byTime: 'at'" : ''} },
     });
@@ -20,8 +70,7 @@ export function shopSource({ fee, version = 1, hasThirdIndex = false }: Variant)
     const idOf = (number) => Math.imul(number, 0x9e3779b1) >>> 0;
     export const shop = defineService({
       name: 'shop',
-      version: ${version},
-      migrate: { ${version > 1 ? `${version - 1}: ${migration}` : ''} },
+      ${migrationOf(variant)},
       limits: { maxStateLength: 2 ** 33 },
       state: () => ({ orders, notes, sold: 0 }),
       commands: {
@@ -37,7 +86,8 @@ export function shopSource({ fee, version = 1, hasThirdIndex = false }: Variant)
         },
         sell(state, _input, ctx) {
           const id = idOf(Math.floor(ctx.random() * state.orders.size));
-          state.orders.update(id, { quantity: state.orders.get(id).quantity + 1 });
+          let { quantity } = state.orders.get(id);
+          state.orders.update(id, { quantity: ++quantity });
           return ++state.sold + ${fee};
         },
       },
@@ -46,7 +96,7 @@ export function shopSource({ fee, version = 1, hasThirdIndex = false }: Variant)
         /** The quantities exceed the number of orders by what was sold. */
         audit({ orders, sold }) {
           let quantity = 0;
-          for (const order of orders) quantity += order.quantity;
+          for (const order of orders) quantity += Number(order.quantity);
           return quantity - orders.size - sold;
         },
         sizes: ({ orders, notes, sold }) => ({ orders: orders.size, notes: notes.size, sold }),
