@@ -117,6 +117,27 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
   },
 }));
 
+/** The methods, by file, that only a deploy or a switch to a second version calls. */
+const UNREACHABLE_METHODS: Readonly<Record<string, readonly string[]>> = {
+  'switch/switch.ts': ['try', 'judge', 'newConversions', 'runWithin', '#prepare', '#finishConversions', '#announced'],
+  'switch/coordinator.ts': ['apply', '#nextStep', '#try', '#decide'],
+  'machine/releases.ts': ['#answer', '#refusalOf'],
+};
+
+const withoutUnreachableMethods: Plugin[] = Object.entries(UNREACHABLE_METHODS).map(([file, names]) => ({
+  name: `without methods of ${file}`,
+  transform: {
+    filter: { id: new RegExp(`/${file}$`) },
+    handler: (code) => {
+      const method = new RegExp(`^  (${names.join('|')})[(<].*?^  \\}$`, 'gms');
+      if (code.match(method)?.length !== names.length) {
+        throw new Error(`${file} does not declare ${names.join(', ')}; update UNREACHABLE_METHODS`);
+      }
+      return code.replace(method, '  $1() {}');
+    },
+  },
+}));
+
 /** Members use only a static method of this class. */
 const withoutReplayMerge: Plugin = {
   name: 'without-replay-merge',
@@ -154,7 +175,13 @@ export async function playgroundFiles(): Promise<Files> {
       input: join(SIMULATION, 'worker.ts'),
       transform,
       treeshake,
-      plugins: [withoutDescriptions, withoutUnreachable, withoutReplayMerge, withoutWindowsFileRules],
+      plugins: [
+        withoutDescriptions,
+        withoutUnreachable,
+        withoutUnreachableMethods,
+        withoutReplayMerge,
+        withoutWindowsFileRules,
+      ],
     }),
     bundle({ input: join(SIMULATION, 'strip-types.ts'), transform }, 'stripper'),
   ]);
