@@ -11,10 +11,8 @@ import { emptyIndexes, hasSameFields, type Index, type IndexSpec, TableStore } f
 import { Place, Tree } from './tree.ts';
 
 const NO_BYTES = new Uint8Array(0);
-/** The estimated bytes of an index entry, before any has been built. */
-const ENTRY_LENGTH = 24;
-/** Inserts in random order leave pages about this full. */
-const INDEX_FILL = 0.69;
+/** The estimated memory for an index entry, in bytes, before any has been built. */
+const ENTRY_LENGTH = 32;
 
 export type RowConverter = (row: Row) => unknown;
 
@@ -126,16 +124,19 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
 
   /** The approximate memory that it has taken, in bytes. */
   get length(): number {
-    const ofIndexes = this.#built.reduce((sum, { tree }) => sum + tree.length, 0);
-    return (this.#rows?.length ?? 0) + (ofIndexes + this.#stale.length + this.#waiting.length) / INDEX_FILL;
+    const indexes = [...(this.#rows?.indexes ?? []), ...this.#built];
+    return indexes.reduce(
+      (sum, { tree }) => sum + tree.pagesLength,
+      this.#stale.pagesLength + this.#waiting.pagesLength,
+    );
   }
 
   /** Estimates the memory that the rest of the scan needs, in bytes. */
   get neededLength(): number {
     const { size, primary } = this.source;
     const { scannedCount } = this;
-    const guess = (this.#rows ? primary.tree.length : 0) + (this.#built.length * size * ENTRY_LENGTH) / INDEX_FILL;
-    return 100 * scannedCount > size ? (this.length * (size - scannedCount)) / scannedCount : guess;
+    const guess = (this.#rows ? primary.tree.length : 0) + this.#built.length * size * ENTRY_LENGTH;
+    return 10 * scannedCount > size ? (this.length * (size - scannedCount)) / scannedCount : guess;
   }
 
   /**

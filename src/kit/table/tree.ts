@@ -93,6 +93,11 @@ export class Tree {
     }
   }
 
+  /** The approximate bytes of its pages. */
+  get pagesLength(): number {
+    return Math.max(this.length, PAGE_LENGTH * this.groups.reduce((sum, { pages }) => sum + pages.length, 0));
+  }
+
   /** Returns the present pages, in several lists. It is much faster than `hold`, and does not keep them unchanged. */
   listPages(): Page[][] {
     return this.groups.map(({ pages }) => pages.slice());

@@ -7,6 +7,7 @@ class SmallHeap {
   data = 0;
   garbage = 0;
   collections = 0;
+  endConversion: (() => void) | undefined;
   readonly watch: HeapWatch = new HeapWatch(this);
   #nowNs = 0;
 
@@ -35,6 +36,17 @@ describe('A heap', () => {
     assert(heap.holds(85));
     assert(!heap.holds(60));
     assert(heap.holds(91));
+  });
+
+  it('gives up the conversion of a table before it refuses data', () => {
+    const heap = new SmallHeap();
+    heap.endConversion = () => {
+      heap.data = 70;
+      heap.endConversion = undefined;
+    };
+    assert(!heap.holds(75, 20) && heap.endConversion !== undefined);
+    assert(!heap.holds(91) && heap.endConversion === undefined);
+    assert(heap.holds(105));
   });
 
   it('is no longer full a few seconds after a small cleanup that suffices', () => {

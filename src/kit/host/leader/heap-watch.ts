@@ -30,6 +30,8 @@ export interface Heap {
   convertedLength?: number;
   /** See `ServiceThread.lackOfMemory`. */
   lackOfMemory?(maxLength?: number): string | undefined;
+  /** Set while tables are being converted. It ends that, and frees their memory. */
+  endConversion?: (() => void) | undefined;
   collect(): void;
   trim?(): void;
 }
@@ -88,6 +90,11 @@ export class HeapWatch {
         : !this.isFull && share > CRITICAL
     ) {
       this.#heap.collect();
+      if (!this.isFull && this.#heap.endConversion !== undefined && this.#heap.share + reserve > FULL) {
+        // Calls matter more than a deploy.
+        this.#heap.endConversion();
+        this.#heap.collect();
+      }
       this.#collectedNs = nowNs;
       this.#recheckNs = isRecheck ? 2 * recheckNs : FIRST_RECHECK_NS;
       this.#collectedLength = length;

@@ -66,6 +66,9 @@ export class ConversionRunner {
   stop(): void {
     this.conversions?.close();
     this.#p.upgrade.conversions = undefined;
+    if (this.#p.heap?.endConversion !== undefined) {
+      this.#p.heap.endConversion = undefined;
+    }
     this.failure = undefined;
     this.workMs = 0;
     this.#checkedNs = -Infinity;
@@ -122,11 +125,12 @@ export class ConversionRunner {
   }
 
   #checkMemory({ length, neededLength }: Conversions): void {
-    const { cluster, heap, thread } = this.#p;
+    const { heap, thread } = this.#p;
     const findLack = (): string | undefined =>
       unguarded(() => (thread ?? heap)?.lackOfMemory?.(neededLength + MEMORY_MARGIN));
     if (heap !== undefined) {
       heap.convertedLength = length;
+      heap.endConversion = this.#makeRoom;
     }
     if (findLack() === undefined) {
       return;
@@ -138,9 +142,24 @@ export class ConversionRunner {
     });
     const lack = findLack();
     if (lack !== undefined) {
-      const message = `member ${cluster.memberId} has no memory for the converted tables beside the present ones: ${lack}. Give it more, or change one table or index at a time`;
-      this.failure = { code: 'UPGRADE_FAILED', message };
+      this.failure = this.#lackOf(lack);
     }
+  }
+
+  readonly #makeRoom = (): void => {
+    const { conversions } = this;
+    // In the pause, the switch has taken them over.
+    if (conversions !== undefined) {
+      const taken = Math.ceil(conversions.length / MIB);
+      this.stop();
+      this.failure = this.#lackOf(`with their ${taken} MiB, calls that add data would be refused`);
+      this.#p.heap!.convertedLength = 0;
+    }
+  };
+
+  #lackOf(numbers: string): DeployFailure {
+    const message = `member ${this.#p.cluster.memberId} has no memory for the converted tables beside the present ones: ${numbers}. Give it more, or change one table or index at a time`;
+    return { code: 'UPGRADE_FAILED', message };
   }
 
   #nowNs(): number {
