@@ -56,6 +56,10 @@ export function checkDefinition(service: AnyService): void {
         typeof convert === 'function' && convert.constructor.name === 'Function',
         `migrate[${key}].${field} of ${who} is not a synchronous function; write ${field}: (row) => ({ ...row, ... })`,
       );
+      check(
+        convert.length <= 1,
+        `migrate[${key}].${field} of ${who} has a second parameter, but gets only the row; a step that needs more must be a function of the whole state`,
+      );
     }
   }
   check(

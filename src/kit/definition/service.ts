@@ -97,7 +97,7 @@ type LastRowStep<State> = [TableFields<State>] extends [never]
       readonly [Field in TableFields<State>]?: State[Field] extends { insert(row: infer Input): unknown }
         ? RowFunction<Input>
         : never;
-    } & EarlierRowStep;
+    };
 
 /** All versions before a version, counted by the length of a tuple type. */
 type Before<Version extends number, Counted extends 0[] = [0]> = Counted['length'] extends Version

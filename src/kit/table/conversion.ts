@@ -349,6 +349,7 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     if (converters.length === 0) {
       return isFilled ? filledRow(schema, stored, title) : stored;
     }
+    let given = stored;
     let row = stored;
     for (const convert of converters) {
       const next = convert(row);
@@ -359,9 +360,17 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
       if (!isSameRow(next, convert(row) as Row)) {
         throw notRepeatable();
       }
+      given = row;
       row = next;
     }
-    return checkedRow(schema, row, title);
+    const checked = checkedRow(schema, row, title);
+    // A misspelled field would be dropped, and the right one would get its default.
+    for (const name in row) {
+      if (checked[name] === undefined && given[name] === undefined && row[name] !== undefined) {
+        throw invalidRow(title, `its step adds the field '${name}', which the schema does not have`);
+      }
+    }
+    return checked;
   }
 
   /** Returns whether there were any. */

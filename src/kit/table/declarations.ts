@@ -8,6 +8,7 @@ const empty = new WeakSet<TableStore>();
 const fields = new WeakMap<TableStore, WeakMap<object, string>>();
 let running: object | undefined;
 let runningRules: LogRules | undefined;
+let isInRowStep = false;
 
 export function declareEmpty(store: TableStore): void {
   empty.add(store);
@@ -25,12 +26,29 @@ export function declareTables(state: object, tables: ReadonlyMap<string, TableSt
  * @param state the `state` function of the service whose handler begins; undefined when it has ended
  */
 export function refuseDeclarations(state: object | undefined, rules?: LogRules): void {
+  isInRowStep = false; // An interrupted one has not ended.
   running = state;
   runningRules = rules;
 }
 
+/** A row step has no state, so the only tables that it can reach are declarations. */
+export function asRowStep<Result>(task: () => Result): Result {
+  isInRowStep = true;
+  try {
+    return task();
+  } finally {
+    isInRowStep = false;
+  }
+}
+
 /** @throws AeronError STALE_STATE */
 export function checkReadable(store: TableStore): void {
+  if (isInRowStep && (empty.has(store) || fields.has(store))) {
+    throw new AeronError(
+      'STALE_STATE',
+      'it reads the declaration of a table, which lacks the stored rows. A step that needs more than its own row must be a function of the whole state',
+    );
+  }
   const field = running && fields.get(store)?.get(running);
   if (field !== undefined || (running !== undefined && empty.has(store))) {
     const path = field === undefined ? "the table in the handler's `state`" : `state${propertyStep(field)}`;

@@ -24,7 +24,7 @@ export {
   type TableChange,
   TableConversion,
 } from './conversion.ts';
-export { declareTables, refuseDeclarations } from './declarations.ts';
+export { asRowStep, declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
 export { END } from './keys.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';

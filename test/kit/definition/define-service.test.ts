@@ -128,6 +128,8 @@ describe('a definition with only a name, a state and commands', () => {
     refuses({ state: {} }, /state of service 'counter' is not a function/);
     refuses({ timers: { ring: 1 } }, /timers\.ring/);
     refuses({ version: 2, migrate: { 1: 'step' } }, /migrate\[1\]/);
+    refuses({ version: 2, migrate: { 1: { rows: 'step' } } }, /migrate\[1\]\.rows .* not a synchronous function/);
+    refuses({ version: 2, migrate: { 1: { rows: (_row: 0, state: 0) => state } } }, /gets only the row/);
     refuses({ version: 2, migrate: { 0() {} } }, /migrate\[0\]/);
     refuses({ version: 2, previous: { ...counter, version: 1 } }, /is not a service/);
     refuses({ hidden: [1] }, /^hidden of/);

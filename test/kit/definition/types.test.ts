@@ -4,6 +4,7 @@ import {
   defineService,
   Rejection,
   type ServiceClient,
+  table,
   topic,
   type Validator,
 } from '../../../src/kit/mod.ts';
@@ -120,6 +121,21 @@ export function steps(error: unknown): void {
   });
   // @ts-expect-error the last step does not make the state of this version
   defineService({ ...list, version: 2, migrate: { 1: ({ name }: { name: string }) => ({ all: [name] }) } });
+  const users = table((row: { id: number; fullName: string }) => row, { key: 'id' });
+  const accounts = { name: 'accounts', state: () => ({ users, count: 0 }), commands: {} };
+  type Old = { id: number; name: string };
+  defineService({
+    ...accounts,
+    version: 2,
+    migrate: { 1: { users: ({ name, ...row }) => ({ ...row, fullName: name }) } },
+  });
+  defineService({ ...accounts, version: 3, migrate: { 1: { gone: (row) => row }, 2: { users: (row) => row } } });
+  // @ts-expect-error the last step names no table
+  defineService({ ...accounts, version: 2, migrate: { 1: { user: (row: Old) => row } } });
+  // @ts-expect-error its rows lack a field
+  defineService({ ...accounts, version: 2, migrate: { 1: { users: (row: Old) => row } } });
+  // @ts-expect-error a function of the state must return all of it
+  defineService({ ...accounts, version: 2, migrate: { 1: () => ({ users }) } });
   // @ts-expect-error there is nothing to migrate to
   defineService({ ...list, version: 2, migrate: { 2: (state: Names) => state } });
   const version: number = JSON.parse('2');

@@ -110,6 +110,11 @@ describe('A deploy that changes a table', () => {
           /field 'qty': is 0/,
         );
         await refuse(stepping('{ ordres: (row) => row }'), 'STATE_MISMATCH', /'ordres'.*name one of: orders/);
+        const quoting = stepping(forLast('{ ...row, qty: BigInt(row.note) }'), "hidden: ['note']");
+        await refuse(quoting, 'UPGRADE_FAILED', /^(?!.*nnn).*may quote a hidden value/s);
+        await refuse(stepping(forLast('{ ...row, qty: orders.size }')), 'UPGRADE_FAILED', /reads the declaration/);
+        const misspelled = stepping(forLast('{ ...row, qyt: 2 }'));
+        await refuse({ ...misspelled, refuses: '!(row = { id: row.id })' }, 'STATE_MISMATCH', /adds the field 'qyt'/);
         const counting = stepping(`((count) => (${forLast('{ ...row, number: ++count }')}))(0)`);
         await refuse(counting, 'UPGRADE_FAILED', /twice gives different rows.*function of the whole state/);
         await refuse({ refuses: '!(row.qty += 1) || !(row.extra ??= 1)' }, 'STATE_MISMATCH', /changes field 'qty'/);

@@ -3,6 +3,7 @@ import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, isHidden, Rejection, type RowStep, rowStepOf } from '../../definition/mod.ts';
 import { propertyStep, show } from '../../encoding/mod.ts';
 import {
+  asRowStep,
   type IndexSpec,
   mapTables,
   misfitKey,
@@ -24,6 +25,8 @@ import { partOf } from './handlers.ts';
  */
 
 const MAX_PROBLEM_LENGTH = 400;
+/** A message with so many successive characters of a hidden value counts as quoting it. */
+const QUOTED_LENGTH = 6;
 
 /** The code that has stored a state, as far as a snapshot tells. */
 export type Earlier = Pick<AnyService, 'version' | 'hidden'>;
@@ -76,9 +79,13 @@ export function withConvertedRows(state: unknown, step: RowStep, declared: Table
     const key = fits(store.primary) ? store.primary : (declared.get(field) ?? store).primary;
     const others = store.indexes.slice(1).filter(fits);
     const indexes = [key, ...others.map((index) => ({ ...index, isUnique: false }))];
-    return viewOf(
-      new TableConversion(store, { schema: undefined, indexes, converters: [convert], isFilled: false }).finish(),
-    );
+    const conversion = new TableConversion(store, {
+      schema: undefined,
+      indexes,
+      converters: [convert],
+      isFilled: false,
+    });
+    return viewOf(asRowStep(() => conversion.finish()));
   });
 }
 
@@ -93,7 +100,11 @@ export function converting<Result>(
   work: () => Result,
 ): () => Result {
   const { source, change } = conversion;
-  const run = partOf(next, `the conversion of ${source.title}`, work);
+  const run = partOf(
+    next,
+    `the conversion of ${source.title}`,
+    change.converters.length > 0 ? () => asRowStep(work) : work,
+  );
   return () => {
     try {
       return run();
@@ -106,8 +117,11 @@ export function converting<Result>(
         const violation = message.replace(`invalid row for ${source.title}: `, '');
         throw new AeronError('STATE_MISMATCH', rowProblem(old, next, source, row, violation));
       }
-      const where = placeOfRow(source, row, hiderOf(old, next));
-      throw new AeronError('UPGRADE_FAILED', `converting ${where} has failed: ${message}`, { cause });
+      const hides = hiderOf(old, next);
+      const reason = AeronError.is(cause) ? message : withoutSecrets(message, source, row, hides);
+      throw new AeronError('UPGRADE_FAILED', `converting ${placeOfRow(source, row, hides)} has failed: ${reason}`, {
+        cause,
+      });
     }
   };
 }
@@ -118,7 +132,11 @@ export function rowProblem(old: Earlier, next: AnyService, store: TableStore, ro
   // Validators may quote the value that they refuse.
   const path = /^field '(.*?)': /.exec(violation)?.[1];
   const isSecret = path !== undefined && (hides(store.field!) || path.split('.').some(hides));
-  const reason = isSecret ? `field '${path}'` : violation;
+  const reason = isSecret
+    ? `field '${path}'`
+    : path === undefined
+      ? withoutSecrets(violation, store, row, hides)
+      : violation;
   const problem = `${placeOfRow(store, row, hides)} does not match the schema of its table: ${reason}`;
   return withRemedy(old, next, [problem])[0]!;
 }
@@ -133,6 +151,21 @@ export function withRemedy(old: Pick<AnyService, 'version'>, next: AnyService, p
 
 function hiderOf(old: Earlier, next: AnyService): (name: string) => boolean {
   return (name) => isHidden(old, name) || isHidden(next, name);
+}
+
+/** The engine and libraries quote a value, or a part of it, in their errors. */
+function withoutSecrets(message: string, { field }: TableStore, row: Row, hides: (name: string) => boolean): string {
+  const quotes = (value: unknown, isSecret: boolean): boolean => {
+    if (typeof value === 'object' && value !== null) {
+      const entries = value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value);
+      return !ArrayBuffer.isView(value) && entries.some(([key, each]) => quotes(each, isSecret || hides(key)));
+    }
+    const text = isSecret && value !== undefined && value !== null ? String(value) : '';
+    const length = Math.min(text.length, QUOTED_LENGTH);
+    const starts = Array.from({ length: length === 0 ? 0 : text.length - length + 1 }, (_, i) => i);
+    return starts.some((start) => message.includes(text.slice(start, start + length)));
+  };
+  return quotes(row, hides(field!)) ? 'the error is not shown, because it may quote a hidden value' : message;
 }
 
 function placeOfRow({ field, primary: { fields } }: TableStore, row: Row, hides: (name: string) => boolean): string {

@@ -103,7 +103,6 @@ export class WrittenRows {
   readonly #suspects: Map<TableStore, Set<Key>> = new Map();
   #next: { readonly service: AnyService; readonly tables: ReturnType<typeof tablesIn> } | undefined;
   #lastBacklog: number = Infinity;
-  #isOpen: boolean = false;
 
   constructor(core: ServiceCore, load: () => AnyService) {
     this.#core = core;
@@ -113,11 +112,12 @@ export class WrittenRows {
   /** Begins to record, unless it does already. Call it when the state is taken for the trial. */
   open(): void {
     this.#lastBacklog = Infinity;
-    for (const store of this.#isOpen ? [] : this.#core.state.tables.values()) {
-      store.written = new Set();
-      this.#suspects.set(store, new Set());
+    for (const store of this.#core.state.tables.values()) {
+      if (!this.#suspects.has(store)) {
+        store.written = new Set();
+        this.#suspects.set(store, new Set());
+      }
     }
-    this.#isOpen = true;
   }
 
   /** Leaves out the tables whose conversion checks all rows. */
@@ -168,7 +168,6 @@ export class WrittenRows {
       store.written = undefined;
     }
     this.#suspects.clear();
-    this.#isOpen = false;
   }
 
   get #backlog(): number {
