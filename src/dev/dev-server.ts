@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '../agrona/internal.ts';
+import { AeronError, messageOf } from '../agrona/internal.ts';
 import { loadRelease, type Release } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
-import { acceptedBy, isAccepted, type MigrationReport } from '../kit/host/mod.ts';
+import { acceptedBy, CANCELLED, isAccepted, type MigrationReport } from '../kit/host/mod.ts';
 import { buildRelease } from '../operations/internal.ts';
 import { type ClusterEvent, DevCluster } from './dev-cluster.ts';
 import { DevEffects } from './dev-effects.ts';
@@ -228,6 +228,10 @@ export class DevServer {
       return await watch.poll();
     } catch (error) {
       signal.throwIfAborted();
+      if (AeronError.is(error) && error.message.includes(CANCELLED.message)) {
+        this.#options.onEvent({ kind: 'note', text: 'The deploy was cancelled.' });
+        return false;
+      }
       this.#options.onEvent({ kind: 'failed', part, error, isServing, offeredVersion: this.#offered?.version });
       return false;
     }

@@ -202,7 +202,16 @@ export async function rollBackWith(
       `the cluster does not store the file of ${nameOfRelease(target.hash)}; restart the members with that file, or deploy it if the cluster is secured`,
     );
   }
-  return switchTo(client, target, known, { ...plan, dropUnusedFields: plan.dropUnusedFields ?? true });
+  try {
+    return await switchTo(client, target, known, { ...plan, dropUnusedFields: plan.dropUnusedFields ?? true });
+  } catch (error) {
+    if (AeronError.hasCode(error, 'STATE_MISMATCH') && error.message.includes('; set version:')) {
+      plan.onProgress?.(
+        'The earlier code does not fit the present data. Make the following edit in that code, and deploy it.',
+      );
+    }
+    throw error;
+  }
 }
 
 async function switchTo(

@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import { AeronError } from '../agrona/internal.ts';
 import { keepRelease, type Release } from '../kit/code/release/mod.ts';
 import { prepareWhatIf, type WhatIf } from '../kit/history/mod.ts';
@@ -14,13 +15,14 @@ const PROGRESS_INTERVAL_MS = 3000;
 /** Ends a handler that never returns. */
 const COMPARE_TIMEOUT_MS = 300_000;
 
-/** The comparison of a deploy. Its copy of the cluster and its process start at once, while the leader tries the release. */
+/** The comparison of a deploy. Its copy of the cluster and its process start at once, so that they can overlap the trial. */
 export class RecentCalls implements AsyncDisposable {
   readonly #directory: string;
   readonly #report: (text: string) => void;
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #copying: Promise<ClusterCopy>;
+  #deleting: Promise<void> | undefined;
   readonly #replayer: ReturnType<typeof prepareWhatIf>;
 
   /** @param directory an empty one, which the caller deletes after the disposal */
@@ -34,7 +36,7 @@ export class RecentCalls implements AsyncDisposable {
   }
 
   /**
-   * Replays them with the cluster's code and with a release. Call it once.
+   * Replays them with the cluster's code and with a release, and then deletes the copy.
    * @param activeSince calls before this position are left out, because the active code may answer them differently too
    * @param module the cluster's code, if it does not store that
    */
@@ -53,14 +55,18 @@ export class RecentCalls implements AsyncDisposable {
       }
     };
     const options = { other, from, reviewMs: REVIEW_MS, onProgress, limit: MAX_LISTED_CALLS, signal };
-    return this.#replayer.run({ directory, module }, options).catch((error) => {
+    try {
+      return await this.#replayer.run({ directory, module }, options);
+    } catch (error) {
       const message = `replaying recent calls took more than ${COMPARE_TIMEOUT_MS / 1000} s; look for an endless loop, or use --no-compare`;
       throw timeout.aborted ? new AeronError('DEPLOY_REFUSED', message) : error;
-    });
+    } finally {
+      this.#deleting = rm(directory, { recursive: true, force: true }).catch(() => {}); // The caller tries again.
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#ended.abort();
-    await Promise.allSettled([this.#copying, this.#replayer.close()]);
+    await Promise.allSettled([this.#copying, this.#replayer.close(), this.#deleting]);
   }
 }

@@ -65,18 +65,19 @@ export async function deploy(
     return withTemporaryDirectory(async (directory) => {
       let calls: RecentCalls | undefined;
       let comparison: WhatIf | undefined;
-      const onTrial = (): void => {
-        calls ??= active?.stored || service !== undefined ? new RecentCalls(admin, directory, onProgress) : undefined;
-      };
+      const canCompare = active?.stored === true || service !== undefined;
+      const begin = (): RecentCalls => (calls ??= new RecentCalls(admin, directory, onProgress));
+      // A migration may ask a question first, during which no data should lie on this machine.
+      const onTrial = (): unknown => canCompare && release.version === active?.version && begin();
       const review = async (deployed: Release): Promise<void> => {
-        if (calls === undefined) {
+        if (!canCompare) {
           onProgress(
             'No calls are compared, because the cluster does not store its current code. --service names that code.',
           );
           return;
         }
         onProgress("Replaying recent calls on this machine, with the cluster's code and with the new release.");
-        comparison = await calls.compare(deployed, active?.position ?? 0, active?.stored ? undefined : service);
+        comparison = await begin().compare(deployed, active?.position ?? 0, active?.stored ? undefined : service);
         if (confirm !== undefined && !(await confirm(comparison)) && !dryRun) {
           throw new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
         }

@@ -149,8 +149,8 @@ export function differenceLines({ was, wouldBe, details = [] }: CallDifference):
     ...side('was:       ', was, shown),
     ...side('would be:  ', wouldBe, shown),
     ...(isInvisible || isShortened ? details.map((detail) => `    differs:   ${changeText(detail)}`) : []),
-    ...(isInvisible && details.length === 0
-      ? ['    The difference is in the order of fields, or in a part that is too long to show.']
+    ...((isInvisible || isShortened) && details.length === 0 && was?.answer.kind === wouldBe?.answer.kind
+      ? ['    Any other difference is in the order of fields, or in a part that is too long to show.']
       : []),
   ];
 }

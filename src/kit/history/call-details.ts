@@ -1,4 +1,4 @@
-import { decode, OutcomeCode } from '../encoding/mod.ts';
+import { decode, OutcomeCode, unorderedHashOf } from '../encoding/mod.ts';
 import { type AppliedCall, changeOf } from './applied-call.ts';
 import { compare } from './differences.ts';
 import type { Change } from './results.ts';
@@ -30,6 +30,13 @@ export function detailsOf(values: Values, was: Done, wouldBe: Done): Change[] {
     }
   }
   return details;
+}
+
+/** Whether the answers and outputs of two runs are equal but for the order of fields, which a rename changes. */
+export function differOnlyInOrder(was: Done, wouldBe: Done): boolean {
+  const hashOf = ({ call: { facts, outputs = [] } }: Done): number =>
+    unorderedHashOf([decode(facts.outcome), outputs.map(([kind, name, value]) => [kind, name, decode(value)])], 0);
+  return hashOf(was) === hashOf(wouldBe);
 }
 
 function partsOf({ call, writes }: Done): Map<string, unknown> {

@@ -5,7 +5,7 @@ import { hashOf } from '../encoding/mod.ts';
 import { hasStateStep, type MigrationReport, migratedCore, migrationReportOf } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import { BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
-import { type Done, detailsOf } from './call-details.ts';
+import { type Done, detailsOf, differOnlyInOrder } from './call-details.ts';
 import type { Code } from './code.ts';
 import { compare } from './differences.ts';
 import type { MemberLog } from './member-log.ts';
@@ -88,7 +88,7 @@ export function compareVersions(
     Object.keys(other.service.migrate).some((version) => Number(version) >= replay.service.kit.version);
   if (isReview && isMigrated) {
     warnings.push(
-      'The changes of these calls to the state are not compared, because the release migrates it. `aeron what-if` shows them.',
+      'The changes of these calls to the state are not compared, because the release changes the stored data. `aeron what-if` shows them.',
     );
   }
   const scope = {
@@ -106,7 +106,8 @@ export function compareVersions(
     for (let index = 0; index < Math.max(was.length, wouldBe.length); index++) {
       const [a, b] = [was[index], wouldBe[index]];
       callCount++;
-      if (a?.hash !== b?.hash && differentCallCount++ < limit) {
+      const isSame = a?.hash === b?.hash || (isReview && isMigrated && a && b && differOnlyInOrder(a, b));
+      if (!isSame && differentCallCount++ < limit) {
         const details = a && b ? detailsOf(values, a, b) : [];
         calls.push({
           ...(a && { was: a.call.describe() }),

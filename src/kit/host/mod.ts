@@ -43,6 +43,7 @@ export { isResult, rejectionOf, resultOf } from './machine/outcome-encoding.ts';
 export type { OutcomeList } from './machine/outcome-list.ts';
 export {
   type Activation,
+  CANCELLED,
   changeOfRules,
   isPortableFile,
   joined,
