@@ -40,6 +40,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     Repairs: ['launch/member-data.slow', 'kit/mistakes/repairs.slow'],
     Queries: ['kit/client/query-order.slow', 'kit/reads.slow'],
     Tables: ['kit/table/followed.slow', 'kit/table/small-heap.slow', 'kit/host/shared-pages.slow'],
+    'Changes of tables': ['kit/releases/table-changes.slow'],
     Migrations: ['kit/migration/switches.slow', 'kit/migration/late-writes.slow', 'kit/releases/undone-migration.slow'],
     'Import and export': ['cli/transfer/properties.slow', 'cli/transfer/dumps.slow'],
     Backups: ['operations/restore.slow', 'operations/continuous/follow.slow', 'operations/complete-backup.slow'],

@@ -5,8 +5,14 @@ import { changesSuite } from './kit-suite.ts';
 describe('a service of the kit does what its model does while code and members change', () => {
   itPassesSeeds(changesSuite);
 
-  it('when a table changes, and the leader is killed at some stage', async () => {
-    await passes(changesSuite, 1000);
+  it('when a table changes, and the leader is killed while it converts', async () => {
+    await passes(
+      changesSuite,
+      1240,
+      'table: add a field',
+      'table: rename a field',
+      'table: kill the leader at leader converts',
+    );
   });
 
   it('when a member is killed in a switch', async () => {
