@@ -233,6 +233,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
       workCount += this.pollLaterSnapshot(this.laterSnapshot, nowNs);
     }
     workCount += this.cluster.sessions.poll(nowNs, this.resources.errorHandler);
+    this.cluster.hasBacklog = logCount > 0 && this.reachedPosition === NULL_POSITION;
     const backgroundCount = this.invokeBackgroundWork(nowNs);
     if (backgroundCount > 0) {
       this.handlerTimes?.finish('doBackgroundWork');

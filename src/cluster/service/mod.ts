@@ -50,6 +50,7 @@ export { continueDuringSnapshots } from './continue-during-snapshots.ts';
 export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
+export { hasBacklog } from './has-backlog.ts';
 export { linesOf } from './lines-of.ts';
 export { type LineSource, newServiceLog, ServiceLines } from './logging/service-lines.ts';
 export { misspelledCallbacks } from './misspelled-callbacks.ts';

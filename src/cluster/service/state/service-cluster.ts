@@ -55,6 +55,8 @@ export class ServiceCluster implements Cluster {
   onCopiedStateEnd: (() => void) | undefined;
   /** See `restWhen`. */
   isAtRest: (() => boolean) | undefined;
+  /** See `hasBacklog`. */
+  hasBacklog: boolean = false;
   /** Called once, when this service first has applied all that the cluster has committed, as a follower. */
   onCaughtUp: (() => void) | undefined;
   /** See `reportUnhealthy`. */

@@ -1,4 +1,5 @@
 import { MIB, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
+import { hasBacklog } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { Deploy, DeployFailure, TablePlan } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
@@ -9,6 +10,8 @@ import { switchFailure } from './state-check.ts';
 /** A slice is as long as the time since the last one, within these limits. So calls get half of the thread. */
 const MIN_SLICE_NS = 2 * MILLISECOND_NS;
 const MAX_SLICE_NS = 10 * MILLISECOND_NS;
+/** While calls are waiting, only one short slice runs in this time. */
+const BUSY_INTERVAL_NS = 20 * MILLISECOND_NS;
 /** With more written rows than this to follow, slices have their maximum length, or the conversion might never catch up. */
 const MAX_STALE_ROWS = 4096;
 /** Ends a slice where time stands still, as in a simulation. */
@@ -77,7 +80,7 @@ export class ConversionRunner {
   /** Works for a slice, if one is due. Returns 1 if it has converted rows. */
   poll(): number {
     const { conversions } = this;
-    const { heap, upgrade } = this.#p;
+    const { cluster, heap, upgrade } = this.#p;
     if (conversions === undefined) {
       if (heap?.convertedLength && this.#nowNs() - this.#endNs > SWEPT_NS) {
         heap.convertedLength = 0;
@@ -85,11 +88,13 @@ export class ConversionRunner {
       return 0;
     }
     const startNs = this.#nowNs();
-    if (startNs - this.#endNs < MIN_SLICE_NS || upgrade.core.state.isInTransaction) {
+    const isBusy = hasBacklog(cluster);
+    const restedNs = startNs - this.#endNs;
+    if (restedNs < (isBusy ? BUSY_INTERVAL_NS : MIN_SLICE_NS) || upgrade.core.state.isInTransaction) {
       return 0;
     }
     const isBehind = conversions.staleCount > MAX_STALE_ROWS;
-    const sliceNs = isBehind ? MAX_SLICE_NS : Math.min(startNs - this.#endNs, MAX_SLICE_NS);
+    const sliceNs = isBusy ? MIN_SLICE_NS : isBehind ? MAX_SLICE_NS : Math.min(restedNs, MAX_SLICE_NS);
     let stepCount = 0;
     this.#attempt(() => {
       if (startNs - this.#checkedNs >= MEMORY_CHECK_NS) {
