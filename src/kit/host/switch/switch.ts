@@ -528,6 +528,10 @@ function takeOver(next: ServiceCore, old: ServiceCore): ServiceCore {
   // The members compare this, and so notice a migration that has had different results.
   old.state.hash = hashOf(next.state.hash, old.state.hash);
   continueIn(next, old);
+  // Otherwise, the first write to each page that they share would copy it.
+  for (const store of old.state.tables.values()) {
+    store.release();
+  }
   if (next.format >= KEPT_OUTCOME_FORMAT) {
     next.outbox.onNewCode();
   }
