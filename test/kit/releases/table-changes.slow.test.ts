@@ -146,6 +146,15 @@ describe('A deploy that changes a table', () => {
       );
     }));
 
+  it('is not refused for a loss that was corrected after its dry run', () =>
+    play({ size: 3 }, async ({ change, run }) => {
+      const dropping = stepping('{ orders: ({ coupon, ...row }) => row }', 'drops: {}');
+      await run('orders.update', 1, { coupon: 'spring' });
+      await change(dropping, { dryRun: true, confirmMigration: () => true });
+      await run('orders.delete', 1);
+      assert.equal((await change(dropping)).changed, true);
+    }));
+
   it('shows its progress, and can be cancelled by another operator', () =>
     play({ members: 3 }, async ({ site, services, open, change, run, holdFollowers }) => {
       const other = await open('operator:other');

@@ -132,11 +132,8 @@ export function rowProblem(old: Earlier, next: AnyService, store: TableStore, ro
   // Validators may quote the value that they refuse.
   const path = /^field '(.*?)': /.exec(violation)?.[1];
   const isSecret = path !== undefined && (hides(store.field!) || path.split('.').some(hides));
-  const reason = isSecret
-    ? `field '${path}'`
-    : path === undefined
-      ? withoutSecrets(violation, store, row, hides)
-      : violation;
+  const mayQuote = path === undefined && !/^its (schema|step) /.test(violation);
+  const reason = isSecret ? `field '${path}'` : mayQuote ? withoutSecrets(violation, store, row, hides) : violation;
   const problem = `${placeOfRow(store, row, hides)} does not match the schema of its table: ${reason}`;
   return withRemedy(old, next, [problem])[0]!;
 }

@@ -2,7 +2,7 @@ import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/in
 import { guarded, guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
 import { hashOf, hasRule, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
-import { lengthOfTables, type Page } from '../../table/mod.ts';
+import { lengthOfTables, type Page, refuseDeclarations } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
@@ -333,6 +333,7 @@ export class Switch {
         result = inTimeZone(this.core.timeZone, task);
       }),
     )();
+    refuseDeclarations(undefined);
     return result;
   }
 

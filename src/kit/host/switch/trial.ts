@@ -8,7 +8,7 @@ import type { HostParts } from '../parts.ts';
 import type { Copy } from '../service-thread.ts';
 import type { ConversionRunner } from './conversion-runner.ts';
 import { emptyReport, MigrationCheck, withComparisons } from './migration-check.ts';
-import { type MigrationReport, reportIn } from './migration-report.ts';
+import { isAccepted, type MigrationReport, reportIn } from './migration-report.ts';
 import { hasLargeTable, WrittenRows } from './row-check.ts';
 import { lengthProblem, switchFailure } from './state-check.ts';
 import type { Findings, TrialProgress } from './trial-run.ts';
@@ -89,7 +89,7 @@ export class Trial {
       new WrittenRows(core, () =>
         deploy ? code.load(deploy.hash, core.releases.bytesOf(deploy)) : upgrade.nextDefinition!,
       );
-    if (earlier?.tried.isLasting) {
+    if (earlier !== undefined && this.#canRelyOn(earlier.tried)) {
       this.#written.open();
       this.#isTried = true;
       this.#procedure = this.#conclude(earlier.tried);
@@ -168,6 +168,12 @@ export class Trial {
     }
     this.#p.upgrade.trial = undefined;
     this.#p.upgrade.migration?.cancel();
+  }
+
+  /** Calls may have corrected the rows since, so an earlier report must not be shown again, or refuse the deploy. */
+  #canRelyOn({ isLasting, report }: Tried): boolean {
+    const accepted = this.#p.upgrade.core.releases.reviewOf(this.deploy)?.acceptedLosses ?? [];
+    return isLasting && !this.deploy!.dryRun && (report === undefined || isAccepted(report, accepted));
   }
 
   /** Their keys are in the heap of the leader. */
