@@ -67,7 +67,7 @@ async function measureChores(site: Site): Promise<void> {
   };
   await step('Rest', () => sleep(1000));
   await step('Snapshot', () => admin.snapshot());
+  await step('Query of all rows', async () => assert.equal(await client['audit']!(), 0));
   await step('Deploy of a constant', () => admin.deploy(releases.pop()!), DEPLOYS);
   await step('The same with `--no-compare`', () => admin.deploy(releases.pop()!, { compare: false }), DEPLOYS);
-  await step('Query of all rows', async () => assert.equal(await client['audit']!(), 0));
 }

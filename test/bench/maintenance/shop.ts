@@ -17,6 +17,7 @@ interface Change {
   readonly convert?: string;
   readonly drops?: string;
   readonly hasThirdIndex?: true;
+  readonly addsDefault?: true;
 }
 
 const FIRST: Change = { title: '', fields: 'quantity: int, status: z.string()' };
@@ -24,7 +25,9 @@ const LAST_FIELDS = 'quantity: z.bigint(), stage: z.string()';
 
 /** Each applies to the result of the one before. */
 export const CHANGES: readonly Change[] = [
-  { title: 'Add a field', fields: `${FIRST.fields}, currency: z.string().default('EUR')` },
+  { title: 'Add an index', fields: FIRST.fields, hasThirdIndex: true },
+  { title: 'Drop an index', fields: FIRST.fields },
+  { title: 'Add a field', fields: `${FIRST.fields}, currency: z.string().default('EUR')`, addsDefault: true },
   {
     title: 'Rename a field',
     fields: "quantity: int, stage: z.string(), currency: z.string().default('EUR')",
@@ -36,8 +39,6 @@ export const CHANGES: readonly Change[] = [
     convert: '(row) => ({ ...row, quantity: BigInt(row.quantity) })',
   },
   { title: 'Remove a field', fields: LAST_FIELDS, convert: '({ currency, ...row }) => row', drops: 'orders.currency' },
-  { title: 'Add an index', fields: LAST_FIELDS, hasThirdIndex: true },
-  { title: 'Drop an index', fields: LAST_FIELDS },
 ];
 
 /** Returns the version, `migrate` and `drops`, with only the last step. */
@@ -46,7 +47,9 @@ function migrationOf({ version, changeCount = 0, usesFrom = false }: Variant): s
   if (version !== undefined && version > 1) {
     return `version: ${version}, migrate: { ${version - 1}: ${wholeStep(`(row) => ({ ...row, status: 'v${version}' })`)} }`;
   }
-  const steps = CHANGES.slice(0, changeCount).filter(({ convert }, i) => convert || (usesFrom && i === 0));
+  const steps = CHANGES.slice(0, changeCount).filter(
+    ({ convert, addsDefault }) => convert || (usesFrom && addsDefault),
+  );
   const { convert = '(row) => row', drops } = steps.at(-1) ?? {};
   const step = usesFrom ? wholeStep(convert) : `{ orders: ${convert} }`;
   const from = steps.length;

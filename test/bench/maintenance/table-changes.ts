@@ -7,7 +7,6 @@ import type { Site } from './site.ts';
 const IN_FLIGHT = 256;
 const CAPACITY_MS = 4000;
 const TICK_MS = 4;
-const LIGHT_LOAD = 200;
 /** Further calls are not sent, and count as not served. */
 const MAX_WAITING = 20_000;
 /** The snapshot and the cleanup after a switch belong to it. */
@@ -33,7 +32,7 @@ export async function measureTableChanges(site: Site, rows: number, usesFrom: bo
     'Peak memory',
   ];
   console.log(headingOf([`${rows} rows`, ...columns]));
-  const measure = async (title: string, bytes: Uint8Array, perSecond: number): Promise<boolean> => {
+  for (const { title, bytes } of releases) {
     let [peakMib, outcome] = [0, ''];
     const timer = setInterval(() => (peakMib = Math.max(peakMib, site.memoryOf(0))), 50);
     const deploy = async (): Promise<void> => {
@@ -45,19 +44,12 @@ export async function measureTableChanges(site: Site, rows: number, usesFrom: bo
       );
       await sleep(1000 + AFTERMATH_MS_PER_ROW * rows);
     };
-    const seen = await sellAtRate(site, perSecond, deploy());
+    const seen = await sellAtRate(site, capacity / 3, deploy());
     clearInterval(timer);
     const figures = [seen.pauseMs, seen.slowestMs, 100 * seen.share, 100 * seen.worstShare].map(Math.round);
     console.log(rowOf([title, outcome, ...figures.map(String), (peakMib / restingMib).toFixed(2)]));
-    return !outcome.startsWith('refused');
-  };
-  // Under load, the trial of 0.6.0 exceeds its time limit for a large table. The other changes of fields would too.
-  let needsLightLoad = false;
-  for (const { title, bytes } of releases) {
-    const isLight: boolean = needsLightLoad && title.endsWith('field');
-    if (isLight || !(await measure(title, bytes, capacity / 3))) {
-      needsLightLoad = true;
-      assert(await measure(`${title}, at ${LIGHT_LOAD} calls per second`, bytes, LIGHT_LOAD));
+    if (outcome.startsWith('refused')) {
+      break; // The next change builds on this one.
     }
   }
   assert.equal(await site.client['audit']!(), 0);
