@@ -256,7 +256,11 @@ describe('replays of the log of a member', () => {
       answer: { kind: 'result', value: number(15) },
       changes: [{ path: COINS, before: number(5), after: number(15) }],
     };
-    const listed = [{ was: calls[2], wouldBe }];
+    const details = [
+      { path: 'result', before: number(25), after: number(15) },
+      { path: COINS, before: number(25), after: number(15) },
+    ];
+    const listed = [{ was: calls[2], wouldBe, details }];
     assert.deepEqual(
       tried(changed({ give: club2.commands.give, note: ignore }), { limit: 1, from: calls[2] }, reports),
       {

@@ -63,7 +63,7 @@ describe('The review of a deploy', () => {
   for (const [change, line] of [
     ['kept', 'proceeds: 0 -> 2'],
     ['paid', 'effect pay: { paid: 2'],
-    ['card', 'The difference is in a hidden value'],
+    ['card', '(effect 1).card: (hidden) -> (hidden)'],
     ['told', 'topic sales: 2'],
   ] as const) {
     it(`shows ${line}`, () => {
