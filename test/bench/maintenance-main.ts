@@ -45,9 +45,18 @@ async function measureChores(site: Site): Promise<void> {
   await site.start(0);
   await site.sellDuring(sleep(3000), PAUSE_MS);
   const restingMib = site.memoryOf(0);
-  console.log(headingOf([`${rows} rows`, 'Duration, s', 'Longest command, ms', 'Peak, MiB', 'Of the resting memory']));
+  console.log(
+    headingOf([
+      `${rows} rows`,
+      'Duration, s',
+      'Longest command, ms',
+      'Peak, MiB',
+      'Of the resting memory',
+      'With repetitions',
+    ]),
+  );
   const step = async (title: string, work: () => Promise<unknown>, count = 1): Promise<void> => {
-    let peakMib = 0;
+    let [peakMib, firstPeakMib] = [0, 0];
     const durations: number[] = [];
     const timer = setInterval(() => (peakMib = Math.max(peakMib, site.memoryOf(0))), 10);
     const timed = async (): Promise<void> => {
@@ -57,12 +66,14 @@ async function measureChores(site: Site): Promise<void> {
         await work();
         durations.push((performance.now() - startMs) / 1000);
         await sleep(1000);
+        firstPeakMib ||= peakMib;
       }
     };
     const { longestMs } = await site.sellDuring(timed(), PAUSE_MS);
     clearInterval(timer);
     const seconds = durations.sort((a, b) => a - b)[count >> 1]!;
-    const cells = [seconds.toFixed(1), longestMs.toFixed(0), peakMib.toFixed(0), (peakMib / restingMib).toFixed(2)];
+    const shares = [firstPeakMib, peakMib].map((mib) => (mib / restingMib).toFixed(2));
+    const cells = [seconds.toFixed(1), longestMs.toFixed(0), firstPeakMib.toFixed(0), ...shares];
     console.log(rowOf([title, ...cells]));
   };
   await step('Rest', () => sleep(1000));
