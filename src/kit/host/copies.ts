@@ -68,10 +68,10 @@ export class Copies {
     return origin;
   }
 
-  /** The log before a snapshot may be purged. */
-  onSnapshot(): void {
+  /** Outdates the present origins, which closes their idle copies. Those are quick to start again. */
+  retire(): void {
     for (const origin of this.#origins) {
-      origin.isBeforeSnapshot = true;
+      origin.isRetired = true;
     }
   }
 
@@ -104,7 +104,7 @@ function fromSnapshot(thread: ServiceThread): Origin {
 }
 
 class PresentState implements Origin {
-  isBeforeSnapshot: boolean = false;
+  isRetired: boolean = false;
   readonly #p: CopiedParts;
   readonly #thread: ServiceThread;
   readonly #core: ServiceCore;
@@ -147,7 +147,7 @@ class PresentState implements Origin {
   get isOutdated(): boolean {
     const { core } = this.#p.upgrade;
     const isSwitching = core !== this.#core || core.pausedAt !== this.#pausedAt;
-    return isSwitching || this.isBeforeSnapshot || Page.createdLength > this.#maxCreatedLength;
+    return isSwitching || this.isRetired || Page.createdLength > this.#maxCreatedLength;
   }
 
   /** Returns whether there was anything left to do. */

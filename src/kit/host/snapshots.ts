@@ -183,7 +183,7 @@ export class Snapshots {
     this.#checkDoubt();
     this.begunAt = this.#p.cluster.logPosition;
     this.#coveredNs = this.#statistics?.replayableNs ?? 0;
-    this.#p.copies?.onSnapshot();
+    this.#p.copies?.retire(); // The log before the snapshot may be purged.
     this.onBegin?.();
   }
 

@@ -18,7 +18,7 @@ import {
   writeServiceNote,
 } from '../../../src/kit/host/mod.ts';
 import { FormatChoice } from '../../../src/kit/host/switch/format-choice.ts';
-import { defineService } from '../../../src/kit/mod.ts';
+import { defineService, table } from '../../../src/kit/mod.ts';
 import { localTimeZone } from '../../../src/platform/guard/mod.ts';
 import { HostedService, PlayedThread } from './hosted-service.ts';
 
@@ -220,6 +220,26 @@ describe('the service of a leader', () => {
     member.sessions.clear();
     copy.answer(resultOf(8));
     assert.deepEqual([member.work(), member.takeSent()], [1, []]);
+  });
+
+  it('closes an idle copy of shared pages when a trial begins', () => {
+    const rows = table((row: { id: number }) => row, { key: 'id' });
+    const parts = { name: 'rows', state: () => ({ rows }), commands: {}, queries: { sum: () => 0 } };
+    const first = defineService(parts);
+    const next = defineService({ ...parts, version: 2, previous: first, migrate: { 1: () => {} } });
+    const thread = Object.assign(new PlayedThread(), { interrupts: true, sharesPages: true });
+    const member = new HostedService(next as never, ALONE, thread).begin(first as never);
+    Object.assign(member.cluster, { sessionHeader: { leadershipTermId: 0 }, sessions: { list: [] } });
+    const closedCopies = () => {
+      while (member.work() > 0) {}
+      return thread.copies.map(({ isClosed }) => isClosed);
+    };
+    member.call(['sum']);
+    closedCopies();
+    thread.copies[0]!.answer(resultOf(0));
+    assert.deepEqual(closedCopies(), [false]);
+    member.expire('check');
+    assert.deepEqual(closedCopies(), [true, false]);
   });
 
   for (const event of ['onRoleChange', 'onTerminate'] as const) {

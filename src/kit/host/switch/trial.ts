@@ -98,6 +98,8 @@ export class Trial {
     if (copies === undefined || deploy?.onCopy === false) {
       return;
     }
+    // The switch would end the idle copy for queries anyway, and the trial needs its memory.
+    copies.retire();
     const origin = copies.choose();
     if (typeof origin === 'string') {
       this.result = this.#overLimit(`the leader has no memory for a copy of the state: ${origin}. Give it more`);
