@@ -86,4 +86,4 @@ export { serve } from './serve.ts';
 export { serviceModuleOf } from './service-module.ts';
 export type { ServiceStandby, StandbyOptions } from './standby/open-standby.ts';
 export { standby } from './standby.ts';
-export { type Table, type TableIndex, type TablePage, type TableRemovals, table } from './table/mod.ts';
+export { each, type Table, type TableIndex, type TablePage, type TableRemovals, table } from './table/mod.ts';

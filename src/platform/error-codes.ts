@@ -469,7 +469,7 @@ export const ERROR_CODES = {
     'Correct what the message names. docs/build/http-gateway.md says how values are written.',
   ],
   INVALID_KEY: [
-    'A key of a table has a missing field, NaN, an object, or more than 1024 bytes.',
+    'A key of a table has a missing field, NaN, an object, or more than 1024 bytes, or the field of `each()` is no array or a too long one.',
     'Validate the input. Use null for an indexed field that has no value.',
   ],
   INVALID_LOG_BUFFER: [
@@ -519,7 +519,7 @@ export const ERROR_CODES = {
     'Choose a shorter `aeron.driver.resolver.name`.',
   ],
   INVALID_ROW: [
-    'A row does not match the schema of its table, has more than 65,535 bytes, or changes its key.',
+    'A row does not match the schema of its table, has more than 1 MiB, or changes its key.',
     'Fix the field that the message names. Convert values in the validator of the input, not in the schema of the table.',
   ],
   INVALID_SERVICE_ID: [

@@ -77,9 +77,15 @@ const FIRST_FORMATS = {
   unstorableKeys: 9,
   /** A deploy names the tables that get their defaults or are converted early, and has a progress. Snapshots contain both. */
   tablePlans: 9,
+  /** Tables have `upsert` and `offset`, and rows of up to 1 MiB. */
+  tableAdditions: 9,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;
+
+export function firstFormatWith(rule: FormatRule): LogFormat {
+  return FIRST_FORMATS[rule];
+}
 
 export function hasRule(format: number, rule: FormatRule): boolean {
   return format >= FIRST_FORMATS[rule];

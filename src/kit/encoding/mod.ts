@@ -69,7 +69,7 @@ export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { isDate, KIND, kindOf, PROPERTIES, summaryOf, TABLE, type TableSummary } from './kinds.ts';
 export { Layout } from './layout.ts';
-export { type FormatRule, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
+export { type FormatRule, firstFormatWith, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
 export { LogRules } from './log-rules.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { putList } from './put-list.ts';

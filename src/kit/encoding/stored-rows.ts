@@ -57,8 +57,11 @@ export function endOfFrozen(bytes: Uint8Array, start: number): number {
     let count = head & 0x1f;
     if (count >= 24) {
       const end = at + (1 << (count - 24));
-      // Only a number has more than two bytes here, and its value is not needed.
-      count = count === 24 ? bytes[at]! : (bytes[at]! << 8) | bytes[at + 1]!;
+      // A length in a row fits into the last three bytes, and the value of a number is not needed.
+      count =
+        count === 24
+          ? bytes[at]!
+          : (count === 25 ? 0 : bytes[end - 3]! << 16) | (bytes[end - 2]! << 8) | bytes[end - 1]!;
       at = end;
     }
     if (major === TEXT || major === BYTES) {

@@ -74,7 +74,7 @@ export class Selection {
 
   /** Whether a row, which need not be stored, has the prefix. */
   hasPrefix(row: Row): boolean {
-    return this.#encoded !== undefined && this.#keyOf(row).startsWith(this.#encoded);
+    return this.#encoded !== undefined && this.#keysOf(row).some((key) => key.startsWith(this.#encoded!));
   }
 
   /** Returns the row at a position from 0; undefined after the last one. */
@@ -94,16 +94,19 @@ export class Selection {
   }
 
   get #ranks(): readonly Run[] {
-    this.#runs ??= this.#omitted.reduce(
-      (runs, row) => without(runs, this.index.tree.rankOf(this.#keyOf(row))),
-      merged(this.#encoded === undefined ? [] : this.#find(this.#encoded, this.#typed)),
-    );
+    this.#runs ??= this.#omitted
+      .flatMap((row) => this.#keysOf(row))
+      .reduce(
+        (runs, key) => without(runs, this.index.tree.rankOf(key)),
+        merged(this.#encoded === undefined ? [] : this.#find(this.#encoded, this.#typed)),
+      );
     return this.#runs;
   }
 
-  #keyOf(row: Row): Key {
+  #keysOf(row: Row): Key[] {
     const { store, index } = this;
-    return store.fieldsOf(index, row) + (index === store.primary ? '' : store.fieldsOf(store.primary, row));
+    const key = index === store.primary ? '' : store.fieldsOf(store.primary, row);
+    return Array.from(store.entriesOf(index, row).keys(), (fields) => fields + key);
   }
 
   #find(prefix: Key, [typed, ...rest]: readonly string[]): Run[] {

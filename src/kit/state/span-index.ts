@@ -1,4 +1,4 @@
-import type { Change, Index, Key, TableStore } from '../table/mod.ts';
+import { type Change, type Index, type Key, keysOnlyIn, type TableStore, unpackKeys } from '../table/mod.ts';
 import type { SpanRead } from './reads.ts';
 import { type SpanNode, SpanTree } from './span-tree.ts';
 
@@ -48,7 +48,8 @@ export class SpanIndex<Reader> {
       if (spans === undefined) {
         continue;
       }
-      const nodes = change ? affected(spans, change.before?.keys[i], change.after?.keys[i]) : spans.readers.keys();
+      const find = indexes[i]!.each === undefined ? affected : affectedByEach;
+      const nodes = change ? find(spans, change.before?.keys[i], change.after?.keys[i]) : spans.readers.keys();
       for (const node of nodes) {
         // `onChange` may have deleted the other reads of its reader.
         const found = spans.readers.get(node);
@@ -68,4 +69,19 @@ function affected({ ofKeys, ofRows }: Spans<unknown>, from: Key | undefined, to:
   const at = (key: Key | undefined): SpanNode[] =>
     key === undefined ? [] : ofRows.containing(key).concat(ofKeys.containing(key));
   return at(from).concat(at(to));
+}
+
+function affectedByEach({ ofKeys, ofRows }: Spans<unknown>, from: Key | undefined, to: Key | undefined): Set<SpanNode> {
+  const added = keysOnlyIn(to, from);
+  const nodes = new Set<SpanNode>();
+  const collect = (tree: SpanTree, keys: readonly Key[]): void => {
+    for (const key of keys) {
+      for (const node of tree.containing(key)) {
+        nodes.add(node);
+      }
+    }
+  };
+  collect(ofRows, unpackKeys(from).concat(added));
+  collect(ofKeys, keysOnlyIn(from, to).concat(added));
+  return nodes;
 }

@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type FormatRule, hasRule, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
+import { type FormatRule, firstFormatWith, hasRule, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
 import { type Change, type Span, type TableAccess, TableStore, TableView, type Version } from '../table/mod.ts';
 import { TrackedNode } from './transaction.ts';
 
@@ -32,6 +32,9 @@ export class TableNode extends TrackedNode {
       return;
     }
     transaction.notedRowsLength += notedLength(change.before) + notedLength(change.after);
+    if (store.hasEach) {
+      transaction.notedRowsLength += keysLength(change.before) + keysLength(change.after);
+    }
     if (transaction.notedRowsLength <= MAX_NOTED_LENGTH || !hasRule(transaction.format, 'boundedTableCalls')) {
       transaction.note(this, store.keyOf((change.after ?? change.before)!), change, change.rowHash);
       return;
@@ -104,7 +107,7 @@ class CallAccess implements TableAccess {
     if (rule !== undefined && !hasRule(transaction.format, rule)) {
       throw new AeronError(
         'NOT_ACTIVE_YET',
-        `this use of ${this.node.path()} needs log format 7, which begins with a deploy, or an hour after aeron-ts was updated on the last member`,
+        `this use of ${this.node.path()} needs log format ${firstFormatWith(rule)}, which begins with a deploy, or an hour after aeron-ts was updated on the last member`,
       );
     }
   }
@@ -140,4 +143,8 @@ export function maxWrittenRows({ heapLength }: { readonly heapLength: number }):
 
 function notedLength(version: Version | undefined): number {
   return version === undefined ? 0 : 400 + 100 * version.keys.length + 4 * version.bytes.length;
+}
+
+function keysLength(version: Version | undefined): number {
+  return version === undefined ? 0 : version.keys.reduce((sum, key) => sum + 2 * key.length, 0);
 }

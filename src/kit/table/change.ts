@@ -15,7 +15,7 @@ export class Version implements EncodedFields {
   readonly layout: Layout;
   readonly values: readonly unknown[];
   readonly bytes: Uint8Array;
-  /** Its key in each index of the table. */
+  /** Its key in each index of the table, or its packed keys: see `each.ts`. */
   readonly keys: readonly Key[];
   private made: Row | undefined = undefined;
 

@@ -84,8 +84,11 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     this.change = change;
     this.#newObserver = newObserver;
     for (const spec of change.indexes.slice(1)) {
-      const isRenamed = ({ name, fields, isUnique }: Index): boolean =>
-        name === spec.name && fields.length === spec.fields.length && (isUnique || !spec.isUnique);
+      const isRenamed = ({ name, fields, isUnique, each }: Index): boolean =>
+        name === spec.name &&
+        each === spec.each &&
+        fields.length === spec.fields.length &&
+        (isUnique || !spec.isUnique);
       const index =
         source.indexFor(spec) ?? (change.converters.length > 0 ? source.indexes.find(isRenamed) : undefined);
       if (index !== undefined) {
@@ -282,7 +285,9 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     }
     before && rows!.apply(rows!.changeOf(before, undefined));
     for (const index of old === undefined ? [] : this.#built) {
-      index.tree.delete(source.fieldsOf(index, old!) + oldKey);
+      for (const fields of source.entriesOf(index, old!).keys()) {
+        index.tree.delete(fields + oldKey);
+      }
     }
     if (row !== undefined && this.#isDuplicate(row)) {
       this.#waiting.set(storedKey, NO_BYTES);
@@ -307,7 +312,9 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     const rows = this.#rows;
     return (
       (rows !== undefined && rows.primary.tree.find(rows.fieldsOf(rows.primary, row)).slot >= 0) ||
-      this.#built.some((index) => this.source.isTaken(index, row))
+      this.#built.some((index) =>
+        [...this.source.entriesOf(index, row).values()].some((entry) => this.source.isTaken(index, entry)),
+      )
     );
   }
 
@@ -319,9 +326,10 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     }
     const key = insert === undefined ? storedKey : insert.after!.keys[0]!;
     for (const index of this.#built) {
-      const fields = this.source.fieldsOf(index, row);
-      this.source.checkUnique(index, row, key);
-      index.tree.set(fields + key, indexValue(fields.length));
+      for (const [fields, entry] of this.source.entriesOf(index, row)) {
+        this.source.checkUnique(index, entry, key);
+        index.tree.set(fields + key, indexValue(fields.length));
+      }
     }
     return true;
   }
@@ -396,7 +404,10 @@ function haveSameFields({ fields }: IndexSpec, row: Row, other: Row, names: read
 }
 
 function isSameField(value: unknown, stored: unknown): boolean {
-  return value === stored || encodeField(value) === encodeField(stored);
+  if (Array.isArray(value) && Array.isArray(stored)) {
+    return value.length === stored.length && value.every((element, i) => isSameField(element, stored[i]));
+  }
+  return value === stored || (encodeField(value) ?? false) === encodeField(stored);
 }
 
 function isSameRow(row: Row, other: Row | undefined): boolean {

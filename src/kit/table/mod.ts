@@ -5,7 +5,7 @@
  *
  *     table.ts, types.ts   what users declare
  *     views.ts             the methods that handlers call, with range.ts, scan.ts, range-delete.ts and declarations.ts
- *     store.ts             rows and their indexes, with change.ts, row-codec.ts and keys.ts
+ *     store.ts             rows and their indexes, with change.ts, row-codec.ts, keys.ts and each.ts
  *     row-schema.ts        validation, with zod-shortcut.ts, zod-tests.ts and same-schema.ts
  *     tree.ts, page.ts     sorted bytes, with guide.ts and index-builder.ts
  *     page-arena.ts        pages in memory that other threads can read
@@ -26,6 +26,7 @@ export {
 } from './conversion.ts';
 export { asRowStep, declareTables, refuseDeclarations } from './declarations.ts';
 export { type ComparedSnapshot, differingRows, snapshotDifference } from './differences.ts';
+export { each, keysOnlyIn, unpackKeys } from './each.ts';
 export { END } from './keys.ts';
 export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export { borrowPages, PageArena, type PageHome, PageSlabs, type SharedPages, sharePages } from './page-arena.ts';

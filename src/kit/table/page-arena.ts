@@ -4,8 +4,7 @@ const MIN_CHUNK_LENGTH = 256 * 1024;
 const MAX_CHUNK_LENGTH = 16 * 1024 ** 2;
 /** Chunks grow with the arena, because the time for sending them to a thread is quadratic in their number. */
 const CHUNKS_PER_DOUBLING = 64;
-/** A long page gets a slot of the next multiple of this. */
-const SLOT_STEP = 1024;
+const MIN_SLOT_STEP = 1024;
 /** Free slots up to this share of the used ones are kept for the next pages. */
 const SPARE_SHARE = 1 / 8;
 const MIN_SPARE_LENGTH = 8 * 1024 ** 2;
@@ -31,7 +30,8 @@ export class PageSlabs implements PageHome {
 
   adopt({ bytes }: Page): Page {
     if (this.#usedLength + bytes.length > this.#slab.byteLength) {
-      this.#slab = new ArrayBuffer(Math.min(Math.max(2 * this.#slab.byteLength, MIN_CHUNK_LENGTH), MAX_CHUNK_LENGTH));
+      const wanted = Math.max(2 * this.#slab.byteLength, MIN_CHUNK_LENGTH, bytes.length);
+      this.#slab = new ArrayBuffer(Math.min(wanted, MAX_CHUNK_LENGTH));
       this.#usedLength = 0;
     }
     const copy = new Uint8Array(this.#slab, this.#usedLength, bytes.length);
@@ -64,7 +64,7 @@ export class PageArena implements PageHome {
 
   /** Returns a page with the same bytes in the arena, and one holder. */
   adopt({ bytes }: Page): Page {
-    const chunk = this.#chunkWithRoom(Math.ceil(bytes.length / SLOT_STEP) * SLOT_STEP);
+    const chunk = this.#chunkWithRoom(slotLengthFor(bytes.length));
     const slot = chunk.freeSlots.pop()!;
     const page = new Page(new Uint8Array(chunk.buffer, slot * chunk.slotLength, bytes.length), chunk);
     page.bytes.set(bytes);
@@ -153,7 +153,7 @@ export class PageArena implements PageHome {
       open.pop();
     }
     if (open.length === 0) {
-      // Long pages have up to 64 lengths, each with a chunk that is not full yet.
+      // Long pages have about 90 lengths, each with a chunk that is not full yet.
       const share = slotLength === PAGE_LENGTH ? CHUNKS_PER_DOUBLING : 8 * CHUNKS_PER_DOUBLING;
       const wanted = Math.min(Math.max(this.length / share, MIN_CHUNK_LENGTH), MAX_CHUNK_LENGTH);
       const count = Math.ceil(wanted / slotLength);
@@ -208,6 +208,12 @@ export function borrowPages({ buffers, places }: SharedPages): Page[] {
     page.holders = Infinity;
     return page;
   });
+}
+
+/** From 16 KiB on, there are 16 lengths of slots for each doubling. */
+function slotLengthFor(length: number): number {
+  const step = Math.max(MIN_SLOT_STEP, 1 << (27 - Math.clz32(length)));
+  return Math.ceil(length / step) * step;
 }
 
 function usedShareOf({ pages, freeSlots }: Chunk): number {

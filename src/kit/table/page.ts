@@ -9,12 +9,14 @@ import { AeronError } from '../../platform/mod.ts';
  *     └───────┴─────┴────────────────────────┴───────┴───────────────────────────┘
  *
  *     entry:   length, key, length, value
- *     length:  one byte below 255, or 255 and two bytes
+ *     length:  one byte below 255, or 255 and two bytes. These are 0 for a value above 65,535 bytes, which ends with its page.
  *
  * A page has `PAGE_LENGTH` bytes, or exactly as many more as its only entry needs.
  */
 export const PAGE_LENGTH = 8192;
-export const MAX_VALUE_LENGTH = 0xffff;
+/** The longest value whose length is stored. */
+export const MAX_COUNTED_LENGTH = 0xffff;
+export const MAX_VALUE_LENGTH: number = 1024 ** 2;
 export const MAX_PAGE_LENGTH: number = PAGE_LENGTH + MAX_VALUE_LENGTH;
 
 const HEADER = 4;
@@ -77,7 +79,9 @@ export class Page {
     let end = top;
     for (let i = 0; isValid && i < count; i++) {
       starts[end] = 1;
-      end = after(bytes, after(bytes, end));
+      end = after(bytes, end);
+      isValid = end < bytes.length;
+      end = after(bytes, end);
     }
     isValid &&= end === bytes.length;
     for (let slot = 0, previous = 0; isValid && slot < count; slot++) {
@@ -294,7 +298,12 @@ function contentOf(bytes: Uint8Array, at: number): number {
 /** Returns the end of the key or value whose length is at `at`. */
 function after(bytes: Uint8Array, at: number): number {
   const length = bytes[at]!;
-  return length < LONG ? at + 1 + length : at + 3 + uint16At(bytes, at + 1);
+  return length < LONG ? at + 1 + length : afterLong(bytes, at);
+}
+
+function afterLong(bytes: Uint8Array, at: number): number {
+  const length = uint16At(bytes, at + 1);
+  return length === 0 ? bytes.length : at + 3 + length;
 }
 
 function putLength(bytes: Uint8Array, at: number, length: number): number {
@@ -302,9 +311,10 @@ function putLength(bytes: Uint8Array, at: number, length: number): number {
     bytes[at] = length;
     return at + 1;
   }
+  const stored = length > MAX_COUNTED_LENGTH ? 0 : length;
   bytes[at] = LONG;
-  bytes[at + 1] = length;
-  bytes[at + 2] = length >> 8;
+  bytes[at + 1] = stored;
+  bytes[at + 2] = stored >> 8;
   return at + 3;
 }
 

@@ -20,9 +20,13 @@ export function deleteRange(store: TableStore, access: TableAccess, range: Range
   let count = 0;
   for (let rows = scan.take(BATCH_SIZE); rows.length > 0; rows = scan.take(BATCH_SIZE)) {
     for (const row of rows) {
-      access.apply(store.changeOf(store.versionAt(store.fieldsOf(store.primary, row)), undefined));
+      // An index with `each` may name a row several times.
+      const stored = store.versionAt(store.fieldsOf(store.primary, row));
+      if (stored !== undefined) {
+        access.apply(store.changeOf(stored, undefined));
+        count++;
+      }
     }
-    count += rows.length;
   }
   return count;
 }
@@ -32,13 +36,16 @@ function checkBounds(store: TableStore, range: Range, options: Row | undefined):
   if (options === undefined) {
     throw invalidRange(store, 'deleteRange() has no options; to delete all rows, pass {}');
   }
+  if ('offset' in options && options['offset'] === undefined) {
+    throw invalidRange(store, 'offset of deleteRange() is undefined; pass a number, or leave it out');
+  }
   const { index, prefix } = range;
   const field = index.fields[(options['prefix'] as unknown[] | undefined)?.length ?? 0]!;
   // Values sort by type first, so the first and the last row tell enough.
   const typesBetween = (low: Key, high: Key): string[] => {
     const [first, end] = [index.tree.rankOf(low), index.tree.rankOf(high)];
     const rows = (first < end ? [first, end - 1] : []).map((rank) =>
-      store.rowAt(index, index.tree.seek(rank, new Place())),
+      store.entryAt(index, index.tree.seek(rank, new Place())),
     );
     return rows.filter((row) => row[field] !== null).map((row) => typeOf(row[field]));
   };

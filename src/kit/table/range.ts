@@ -1,10 +1,11 @@
 import { AeronError } from '../../platform/mod.ts';
 import { checkNames } from '../definition/mod.ts';
-import { hashOf, type LogRules, show } from '../encoding/mod.ts';
+import { hashOf, hasRule, type LogRules, show } from '../encoding/mod.ts';
 import { END, isUnordered, MAX_KEY_LENGTH, NULL } from './keys.ts';
 import type { Key } from './page.ts';
 import { isRow } from './row-schema.ts';
 import type { Index, TableStore } from './store.ts';
+import { Place } from './tree.ts';
 
 /** The keys of an index from `low` up to, but not including, `high`. */
 export interface Span {
@@ -13,13 +14,25 @@ export interface Span {
   high: Key;
 }
 
+/** The call that reads a range. */
+export interface RangeReader {
+  /** Undefined outside of calls. */
+  readonly rules?: LogRules;
+  /**
+   * Records what a live query depends on. The span may still grow during the call.
+   * @param readsRows false if only the presence of keys counts
+   */
+  onRead(span: Span, readsRows: boolean): void;
+}
+
 export interface Range extends Span {
   readonly prefix: Key;
   readonly isReverse: boolean;
   readonly limit: number;
 }
 
-const OPTIONS = { prefix: 0, gt: 0, gte: 0, lt: 0, lte: 0, reverse: 0, limit: 0, after: 0 };
+const EARLIER_OPTIONS = { prefix: 0, gt: 0, gte: 0, lt: 0, lte: 0, reverse: 0, limit: 0, after: 0 };
+const OPTIONS = { ...EARLIER_OPTIONS, offset: 0 };
 const CHECK_LENGTH = 8;
 const MAX_CURSOR_LENGTH = CHECK_LENGTH + 4 * MAX_KEY_LENGTH;
 
@@ -30,15 +43,17 @@ const MAX_CURSOR_LENGTH = CHECK_LENGTH + 4 * MAX_KEY_LENGTH;
 export function rangeOf(
   store: TableStore,
   index: Index,
+  access: RangeReader,
   options: unknown = {},
-  rules?: LogRules,
   defaultLimit: number = Infinity,
 ): Range {
   if (!isRow(options)) {
     throw invalidRange(store, 'its options are not an object; write { prefix: [value] }');
   }
-  checkNames('a range', options, OPTIONS, 'INVALID_RANGE');
-  const { prefix: values, gt, gte, lt, lte, reverse, limit = defaultLimit, after } = options;
+  const { rules } = access;
+  const hasOffset = rules === undefined || hasRule(rules.format, 'tableAdditions');
+  checkNames('a range', options, hasOffset ? OPTIONS : EARLIER_OPTIONS, 'INVALID_RANGE');
+  const { prefix: values, gt, gte, lt, lte, reverse, limit = defaultLimit, after, offset = 0 } = options;
   const { fields } = index;
   const hasUpper = lt !== undefined || lte !== undefined;
   const hasLower = gt !== undefined || gte !== undefined;
@@ -47,9 +62,8 @@ export function rangeOf(
   if (!Array.isArray(given) || given.length > most) {
     throw invalidRange(store, `prefix must be an array with at most ${most} of the fields ${fields.join(', ')}`);
   }
-  if (typeof limit !== 'number' || Math.floor(limit) !== limit || limit < 0) {
-    throw invalidRange(store, `limit is ${show(limit)}; use an integer from 0`);
-  }
+  checkCount(store, 'limit', limit);
+  checkCount(store, 'offset', offset);
   const prefix = store.encodeKey(index, given, rules);
   // As in SQL, null is not less than anything: `lt: now` must not find the rows that never expire.
   const low = hasUpper && !hasLower ? prefix + NULL + END : prefix;
@@ -72,7 +86,30 @@ export function rangeOf(
     }
     continueAfter(range, key);
   }
+  if (offset > 0) {
+    // Which rows follow depends on the keys of the skipped ones.
+    access.onRead(skip(range, offset), false);
+  }
   return range;
+}
+
+function checkCount(store: TableStore, name: string, count: unknown): asserts count is number {
+  if (typeof count !== 'number' || Math.floor(count) !== count || count < 0) {
+    throw invalidRange(store, `${name} is ${show(count)}; use an integer from 0`);
+  }
+}
+
+/** Removes the first entries of a range without reading them. Returns what it has removed. */
+function skip(range: Range, count: number): Span {
+  const { index, low, high, isReverse } = range;
+  const [first, end] = [index.tree.rankOf(low), index.tree.rankOf(high)];
+  if (count > end - first) {
+    range.high = low;
+    return { index, low, high };
+  }
+  const { page, slot } = index.tree.seek(isReverse ? end - count : first + count - 1, new Place());
+  continueAfter(range, page.keyAt(slot));
+  return isReverse ? { index, low: range.high, high } : { index, low, high: range.low };
 }
 
 /** Removes a key and those before it, in the direction of the range. */

@@ -1,14 +1,7 @@
-import {
-  type FormatRule,
-  type LogRules,
-  MIN_STORED_ROWS,
-  noteStoredRows,
-  type StoredRow,
-  ViewIterator,
-} from '../encoding/mod.ts';
+import { type FormatRule, MIN_STORED_ROWS, noteStoredRows, type StoredRow, ViewIterator } from '../encoding/mod.ts';
 import type { Change } from './change.ts';
 import type { Key } from './page.ts';
-import { continueAfter, invalidRange, type Range, type Span } from './range.ts';
+import { continueAfter, invalidRange, type Range, type RangeReader, type Span } from './range.ts';
 import type { Row } from './row-codec.ts';
 import type { TableStore } from './store.ts';
 import { Place } from './tree.ts';
@@ -19,9 +12,7 @@ const ROW_OVERHEAD = 100;
 const MAX_STORED_ROWS = 10_000;
 
 /** Connects a table to the call that uses it. */
-export interface TableAccess {
-  /** Undefined outside of calls. */
-  readonly rules?: LogRules;
+export interface TableAccess extends RangeReader {
   /** The estimated heap that one array of rows may take, in bytes. */
   readonly maxReadLength: number;
   /** True in a query, whose result is likely to contain the rows that it reads. */
@@ -32,11 +23,6 @@ export interface TableAccess {
   check(): void;
   /** @param rule one that the log format must have */
   checkWritable(rule?: FormatRule): void;
-  /**
-   * Records what a live query depends on. The span may still grow during the call.
-   * @param readsRows false if only the presence of keys counts
-   */
-  onRead(span: Span, readsRows: boolean): void;
   apply(change: Change): void;
 }
 

@@ -14,7 +14,8 @@ export type Tables = ReadonlyMap<string, TableStore>;
 /** A table in a snapshot. The pages of its indexes follow the encoded state, in this order. */
 export interface StoredTable {
   readonly field: string;
-  readonly indexes: readonly IndexSpec[];
+  /** Only an index with `each` has a size of its own. */
+  readonly indexes: ReadonlyArray<IndexSpec & { readonly size?: number }>;
   readonly shapes: readonly Shape[];
   readonly size: number;
   readonly hash: number;
@@ -32,7 +33,7 @@ function adopted(store: TableStore): TableStore {
       const held: Page[] = [];
       index.tree.hold(held);
       const pages = held.map(({ bytes }) => new Page(bytes.slice()));
-      return { ...index, tree: Tree.load(pages.values(), store.size) };
+      return { ...index, tree: Tree.load(pages.values(), index.tree.size) };
     });
     return new TableStore(store.field, store.schema, indexes, store.codec.shapes, store.hash);
   }
@@ -130,7 +131,12 @@ export function lengthOfTables(tables: Tables): number {
 export function describeTables(tables: Tables): StoredTable[] {
   return Array.from(tables, ([field, { indexes, codec, size, hash }]) => ({
     field,
-    indexes: indexes.map(({ name, fields, isUnique }) => ({ name, fields, isUnique })),
+    indexes: indexes.map(({ name, fields, isUnique, each, tree }) => ({
+      name,
+      fields,
+      isUnique,
+      ...(each !== undefined && { each, size: tree.size }),
+    })),
     shapes: codec.shapes,
     size,
     hash,
@@ -154,7 +160,7 @@ export function loadTables(state: unknown, stored: readonly StoredTable[], pages
   const rest = pages.values();
   const tables = new Map<string, TableStore>();
   for (const { field, indexes, shapes, size, hash } of stored) {
-    const loaded = indexes.map((spec) => ({ ...spec, tree: Tree.load(rest, size) }));
+    const loaded = indexes.map(({ size: own = size, ...spec }) => ({ ...spec, tree: Tree.load(rest, own) }));
     tables.set(field, new TableStore(field, undefined, loaded, shapes, hash));
   }
   if (!rest.next().done) {

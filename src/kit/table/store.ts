@@ -2,9 +2,10 @@ import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
 import { hasRule, type Layout, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
 import { Change, Version } from './change.ts';
+import { keysOnlyIn, MAX_ENTRIES_LENGTH, packKeys } from './each.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, isUnordered, MAX_KEY_LENGTH, NO_VALUE } from './keys.ts';
-import { type Key, MAX_VALUE_LENGTH } from './page.ts';
+import { type Key, MAX_COUNTED_LENGTH, MAX_VALUE_LENGTH } from './page.ts';
 import { type EncodedFields, type Fields, hasObjects, isObject, type Row, RowCodec, type Shape } from './row-codec.ts';
 import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow, sampleRow } from './row-schema.ts';
 import { Place, Tree } from './tree.ts';
@@ -16,6 +17,8 @@ export interface IndexSpec {
   readonly name: string;
   readonly fields: readonly string[];
   readonly isUnique: boolean;
+  /** The position among the fields of an array whose elements are indexed: see `each.ts`. */
+  readonly each?: number;
 }
 
 /**
@@ -41,6 +44,7 @@ export class TableStore implements TableSummary {
   /** The first one is the primary key. */
   readonly indexes: readonly Index[];
   readonly primary: Index;
+  readonly hasEach: boolean;
   readonly codec: RowCodec;
   /** The sum of the hashes of all rows. */
   hash: number;
@@ -69,6 +73,7 @@ export class TableStore implements TableSummary {
     this.keepsRows = isIdentity(schema);
     this.indexes = indexes;
     this.primary = indexes[0]!;
+    this.hasEach = indexes.some(({ each }) => each !== undefined);
     this.noKeys = indexes.map(() => '');
     this.codec = new RowCodec(shapes);
     this.hash = hash;
@@ -186,9 +191,10 @@ export class TableStore implements TableSummary {
   /**
    * Checks a new row, or the replacement of one, and changes nothing.
    * @param rules those of the call, if a schema that changes its argument is to be detected
+   * @param mayExist whether a new row replaces the one with its key
    * @throws AeronError INVALID_ROW, INVALID_KEY, NOT_PLAIN_DATA; Rejection DUPLICATE_KEY
    */
-  prepare(before: Version | undefined, given: unknown, rules?: LogRules): Change {
+  prepare(before: Version | undefined, given: unknown, rules?: LogRules, mayExist: boolean = false): Change {
     const { title, revision } = this;
     const mayChange = rules !== undefined && !this.keepsRows;
     const isStrict = mayChange && rules.enforces('changingSchemas');
@@ -196,7 +202,7 @@ export class TableStore implements TableSummary {
       ? repeatableRow(this.schema, given, title, hasRule(rules.format, 'singleValidation'))
       : checkedRow(this.schema, given, title);
     const fields = this.codec.encode(row, before);
-    this.checkLength(fields);
+    this.checkLength(fields, rules);
     if (revision !== this.revision) {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
@@ -204,14 +210,19 @@ export class TableStore implements TableSummary {
     if (mayChange && !isStrict && rules.askedStrictness === undefined) {
       sampleRow(this.schema!, after.row, title, rules);
     }
-    return this.checkedChange(before, after);
+    return this.checkedChange(mayExist ? this.versionAt(after.keys[0]!) : before, after);
   }
 
   /**
    * Like `prepare`, for new primitive values in fields that a row already has. It needs neither a merged row nor a run of the
    * schema. Returns undefined unless the schema is certain to return the result as it is.
    */
-  prepareEdit(before: Version, names: readonly string[], given: readonly unknown[]): Change | undefined {
+  prepareEdit(
+    before: Version,
+    names: readonly string[],
+    given: readonly unknown[],
+    rules?: LogRules,
+  ): Change | undefined {
     const tests = this.keepsRows ? undefined : shortcutOf(this.schema!)?.tests;
     if ((tests === undefined && !this.keepsRows) || this.codec.hasNames(before)) {
       return undefined;
@@ -232,16 +243,18 @@ export class TableStore implements TableSummary {
       return undefined;
     }
     const fields = this.codec.encodeChanged(before, values);
-    this.checkLength(fields);
+    this.checkLength(fields, rules);
     return this.checkedChange(before, this.versionOf(fields, before));
   }
 
-  private checkLength({ bytes }: EncodedFields): void {
-    if (bytes.length > MAX_VALUE_LENGTH) {
-      throw invalidRow(
-        this.title,
-        `it has ${bytes.length} bytes, and the limit is ${MAX_VALUE_LENGTH}; split it into several rows`,
-      );
+  private checkLength({ bytes: { length } }: EncodedFields, rules: LogRules | undefined): void {
+    if (length <= MAX_COUNTED_LENGTH) {
+      return;
+    }
+    const limit =
+      rules === undefined || hasRule(rules.format, 'tableAdditions') ? MAX_VALUE_LENGTH : MAX_COUNTED_LENGTH;
+    if (length > limit) {
+      throw invalidRow(this.title, `it has ${length} bytes, and the limit is ${limit}; split it into several rows`);
     }
   }
 
@@ -251,8 +264,17 @@ export class TableStore implements TableSummary {
       throw invalidRow(title, 'an update cannot change the key; delete the row and insert a new one');
     }
     for (let i = 0; i < indexes.length; i++) {
-      if (after.keys[i] !== before?.keys[i]) {
-        this.checkUnique(indexes[i]!, after.row, after.keys[0]!);
+      const index = indexes[i]!;
+      if (after.keys[i] === before?.keys[i]) {
+        continue;
+      }
+      if (index.each === undefined) {
+        this.checkUnique(index, after.row, after.keys[0]!);
+      } else if (index.isUnique) {
+        const entries = this.entriesOf(index, after.row);
+        for (const key of keysOnlyIn(after.keys[i], before?.keys[i])) {
+          this.checkUnique(index, entries.get(key.slice(0, -after.keys[0]!.length))!, after.keys[0]!);
+        }
       }
     }
     return this.changeOf(before, after);
@@ -307,7 +329,8 @@ export class TableStore implements TableSummary {
       return rekeyed.withIndexes(schema, specs);
     }
     const indexes = specs.map((spec) => ({ ...spec, tree: this.indexFor(spec)?.tree.copy() ?? new Tree() }));
-    return new TableStore(field, schema, indexes, this.codec.shapes, this.hash).filled();
+    const added = indexes.filter((index) => this.indexFor(index) === undefined);
+    return new TableStore(field, schema, indexes, this.codec.shapes, this.hash).filled(added);
   }
 
   /** Returns an index that can serve as a declared one. */
@@ -329,17 +352,21 @@ export class TableStore implements TableSummary {
    */
   withIndexes(schema: RowSchema | undefined, specs: readonly IndexSpec[]): TableStore {
     const indexes = [this.primary, ...emptyIndexes(specs.slice(1))];
-    return new TableStore(this.field, schema, indexes, this.codec.shapes, this.hash).filled();
+    return new TableStore(this.field, schema, indexes, this.codec.shapes, this.hash).filled(indexes.slice(1));
   }
 
-  /** Returns a replacement for this table in which the empty indexes are built. */
-  private filled(): TableStore {
-    const added = this.indexes.filter(({ tree }) => tree.size < this.size);
+  /** Returns a replacement for this table in which these of its indexes, which are empty, are built. */
+  private filled(added: readonly Index[]): TableStore {
     const builders = added.map(() => new IndexBuilder());
     for (const row of added.length > 0 ? this.rows() : []) {
       const key = this.fieldsOf(this.primary, row);
       for (let i = 0; i < added.length; i++) {
-        builders[i]!.add(this.fieldsOf(added[i]!, row), key);
+        const index = added[i]!;
+        for (const fields of index.each === undefined
+          ? [this.fieldsOf(index, row)]
+          : this.entriesOf(index, row).keys()) {
+          builders[i]!.add(fields, key);
+        }
       }
     }
     const indexes = this.indexes.map((index) => {
@@ -354,11 +381,11 @@ export class TableStore implements TableSummary {
 
   private checkAllUnique(index: Index): void {
     const place = new Place();
-    for (let rank = 0, previous = ''; rank < this.size; rank++) {
+    for (let rank = 0, previous = ''; rank < index.tree.size; rank++) {
       const { page, slot } = ++place.slot < place.page.count ? place : index.tree.seek(rank, place);
       const fields = page.keyAt(slot).slice(0, fieldsLengthAt(page, slot));
       if (fields === previous) {
-        this.checkUnique(index, this.rowAt(index, place), page.keyAt(slot, fields.length));
+        this.checkUnique(index, this.entryAt(index, place), page.keyAt(slot, fields.length));
       }
       previous = fields;
     }
@@ -374,6 +401,10 @@ export class TableStore implements TableSummary {
     }
     for (let i = 1; i < indexes.length; i++) {
       const isMoved = from?.keys[i] !== to?.keys[i];
+      if (isMoved && indexes[i]!.each !== undefined) {
+        moveEntries(indexes[i]!, from?.keys[i], to?.keys[i], (to ?? from)!.keys[0]!);
+        continue;
+      }
       if (isMoved && from !== undefined) {
         indexes[i]!.tree.delete(from.keys[i]!);
       }
@@ -394,6 +425,8 @@ export class TableStore implements TableSummary {
         keys[i] = before.keys[i]!;
       } else if (i === 0 && key !== undefined) {
         keys[i] = key;
+      } else if (this.indexes[i]!.each !== undefined) {
+        keys[i] = packKeys(this.entriesOf(this.indexes[i]!, fields.layout.make(values)).keys(), keys[0]!);
       } else {
         const names = this.indexes[i]!.fields;
         let encoded = '';
@@ -432,7 +465,51 @@ export class TableStore implements TableSummary {
     return key;
   }
 
-  /** Whether a unique index, other than the primary key, has the values of this row. */
+  /**
+   * Returns the entries of a row in an index: by their encoded fields, the values of those. An element takes the place of its array.
+   * @throws AeronError INVALID_KEY
+   */
+  entriesOf(index: IndexSpec, row: Row): Map<Key, Row> {
+    const entries = new Map<Key, Row>();
+    if (index.each === undefined) {
+      return entries.set(this.fieldsOf(index, row), row);
+    }
+    const name = index.fields[index.each]!;
+    const elements = row[name] ?? [];
+    if (!Array.isArray(elements)) {
+      throw new AeronError(
+        'INVALID_KEY',
+        `field '${name}' of ${this.title} is not an array, which index '${index.name}' needs for each('${name}'); store an array, or index the field without each()`,
+      );
+    }
+    const others = Object.fromEntries(index.fields.map((field) => [field, row[field]]));
+    const keyLength = this.fieldsOf(this.primary, row).length;
+    let length = 0;
+    for (const element of elements) {
+      const values = { ...others, [name]: element };
+      const fields = this.fieldsOf(index, values);
+      length += entries.has(fields) ? 0 : fields.length + keyLength;
+      if (length > MAX_ENTRIES_LENGTH) {
+        throw new AeronError(
+          'INVALID_KEY',
+          `the ${elements.length} elements of field '${name}' take more than ${MAX_ENTRIES_LENGTH} bytes in index '${index.name}' of ${this.title}; spread them over several rows`,
+        );
+      }
+      entries.set(fields, values);
+    }
+    return entries;
+  }
+
+  /** Returns the values of the fields of an entry, as `entriesOf` does. */
+  entryAt(index: Index, place: Place): Row {
+    const { page, slot } = place;
+    const row = this.rowAt(index, place);
+    return index.each === undefined
+      ? row
+      : this.entriesOf(index, row).get(page.keyAt(slot).slice(0, fieldsLengthAt(page, slot)))!;
+  }
+
+  /** Whether a unique index, other than the primary key, has the values of this row or entry. */
   isTaken(index: Index, row: Row): boolean {
     const { tree, fields, isUnique } = index;
     const start = isUnique && fields.every((field) => row[field] !== null) ? this.fieldsOf(index, row) : undefined;
@@ -463,6 +540,15 @@ export function emptyIndexes(specs: readonly IndexSpec[]): Index[] {
   return specs.map((spec) => ({ ...spec, tree: new Tree() }));
 }
 
+function moveEntries({ tree }: Index, from: Key | undefined, to: Key | undefined, primaryKey: Key): void {
+  for (const key of keysOnlyIn(from, to)) {
+    tree.delete(key);
+  }
+  for (const key of keysOnlyIn(to, from)) {
+    tree.set(key, indexValue(key.length - primaryKey.length));
+  }
+}
+
 function haveSameValues(slots: readonly number[], values: readonly unknown[], others: readonly unknown[]): boolean {
   for (let i = 0; i < slots.length; i++) {
     if (values[slots[i]!] !== others[slots[i]!]) {
@@ -472,6 +558,10 @@ function haveSameValues(slots: readonly number[], values: readonly unknown[], ot
   return true;
 }
 
-export function hasSameFields({ fields }: IndexSpec, other: IndexSpec): boolean {
-  return fields.length === other.fields.length && fields.every((field, i) => field === other.fields[i]);
+export function hasSameFields({ fields, each }: IndexSpec, other: IndexSpec): boolean {
+  return (
+    each === other.each &&
+    fields.length === other.fields.length &&
+    fields.every((field, i) => field === other.fields[i])
+  );
 }

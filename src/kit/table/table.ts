@@ -4,19 +4,19 @@ import { show } from '../encoding/mod.ts';
 import { declareEmpty } from './declarations.ts';
 import { isRow } from './row-schema.ts';
 import { emptyIndexes, type IndexSpec, TableStore } from './store.ts';
-import type { Fields, Table, TableIndex, TableRemovals, ValuesOf } from './types.ts';
+import type { Fields, IndexFields, Table, TableIndex, TableRemovals, ValuesOf } from './types.ts';
 import { TableView, viewOf } from './views.ts';
 
 /** An index may hide these, because programs had such names before the methods existed. */
-const LATER_METHODS: readonly string[] = ['deleteRange'];
+const LATER_METHODS: readonly string[] = ['deleteRange', 'upsert'];
 
-type Indexes<Row> = Readonly<Record<string, Fields<Row>>>;
+type Indexes<Row> = Readonly<Record<string, IndexFields<Row>>>;
 type None = Record<never, never>;
 
 interface TableOptions<Key, Plain, Unique> {
   /** The field or fields that identify a row. */
   readonly key: Key;
-  /** The fields of each index, by its name. */
+  /** The fields of each index, by its name. One of them may be `each('name')` of an array. */
   readonly indexes?: Plain;
   /** Indexes in which no two rows may have the same values, unless one of the values is null. */
   readonly unique?: Unique;
@@ -84,10 +84,15 @@ export function table(
 }
 
 function specOf(name: string, given: unknown, isUnique: boolean): IndexSpec {
-  const fields = [given].flat();
+  const parts = [given].flat();
+  const isEach = (part: unknown): part is { each: unknown } => isRow(part) && 'each' in part;
+  const fields = parts.map((part) => (isEach(part) ? part.each : part));
+  const each = parts.findIndex(isEach);
   const isValid = fields.length > 0 && fields.every((field) => typeof field === 'string');
   check(isValid, `has ${name || 'key'}: ${show(given)}; name a field, or several in an array`);
-  return { name, fields: fields as string[], isUnique };
+  check(each < 0 || name !== '', 'has each() in its key, which must identify one row; use it in an index');
+  check(each === parts.findLastIndex(isEach), `has each() twice in index '${name}'; declare an index for each array`);
+  return { name, fields: fields as string[], isUnique, ...(each >= 0 && { each }) };
 }
 
 function check(isValid: boolean, problem: string): void {

@@ -4,9 +4,23 @@ type KeyField<Row> = { [Name in keyof Row]-?: Row[Name] extends KeyValue ? Name 
 /** One field of a row, or several. They cannot be optional: use null for a missing value. */
 export type Fields<Row> = KeyField<Row> | readonly [KeyField<Row>, ...KeyField<Row>[]];
 
+type ArrayField<Row> = {
+  [Name in keyof Row]-?: NonNullable<Row[Name]> extends readonly KeyValue[] ? Name : never;
+}[keyof Row] &
+  string;
+type IndexField<Row> = KeyField<Row> | { readonly each: ArrayField<Row> };
+
+/** Like `Fields`, and one of them may be the result of `each`. */
+export type IndexFields<Row> = IndexField<Row> | readonly [IndexField<Row>, ...IndexField<Row>[]];
+
+type ElementOf<List> = List extends ReadonlyArray<infer Element> ? Element : never;
+type ValueOf<Row, Name> = [Name] extends [{ readonly each: infer Field }]
+  ? ElementOf<Row[Field & keyof Row]>
+  : Row[Name & keyof Row];
+
 export type ValuesOf<Row, Names> = Names extends readonly unknown[]
-  ? { -readonly [At in keyof Names]: Row[Names[At] & keyof Row] }
-  : [Row[Names & keyof Row]];
+  ? { -readonly [At in keyof Names]: ValueOf<Row, Names[At]> }
+  : [ValueOf<Row, Names>];
 
 type KeyOf<Values> = Values extends [infer Only] ? Only : Readonly<Values>;
 
@@ -23,6 +37,8 @@ type RangeOptions<Values> = Conditions<Values> & {
   readonly reverse?: boolean | undefined;
   /** The maximum number of rows. By default 50 for `page`, and unlimited otherwise. */
   readonly limit?: number | undefined;
+  /** Skips this number of rows, without reading them. With `after`, they are counted from the cursor. */
+  readonly offset?: number | undefined;
   /** The `next` of the previous page. One from another prefix, index or direction rejects the call with INVALID_CURSOR. */
   readonly after?: string | null | undefined;
 };
@@ -79,4 +95,9 @@ export interface TableRemovals<Row, Values = [any], Input = Row> {
   deleteRange(options: RangeOptions<Values>): number;
   /** Replaces the row with the result of a function. Fields that are missing or undefined there are removed. */
   update(key: KeyOf<Values>, replace: (row: Readonly<Row>) => Input): Readonly<Row>;
+  /**
+   * Inserts a row, or replaces the whole row that has its key. Returns the stored row.
+   * @throws as `insert`; Rejection DUPLICATE_KEY only for a unique index
+   */
+  upsert(row: Input): Readonly<Row>;
 }

@@ -36,7 +36,7 @@ class IndexView {
   }
 
   scan(options?: unknown): Scan {
-    return new Scan(this.#store, this.#access, rangeOf(this.#store, this.#index, options, this.#access.rules));
+    return new Scan(this.#store, this.#access, rangeOf(this.#store, this.#index, this.#access, options));
   }
 
   page(options?: unknown): TablePage<Row> {
@@ -49,7 +49,7 @@ class IndexView {
   }
 
   #page(options: unknown, isUnread: boolean): TablePage<Row> {
-    const range = rangeOf(this.#store, this.#index, options, this.#access.rules, DEFAULT_PAGE_LIMIT);
+    const range = rangeOf(this.#store, this.#index, this.#access, options, DEFAULT_PAGE_LIMIT);
     if (range.limit === 0) {
       throw invalidRange(this.#store, 'limit is 0; a page needs at least 1');
     }
@@ -61,7 +61,7 @@ class IndexView {
 
   count(options?: unknown): number {
     this.#access.check();
-    const range = rangeOf(this.#store, this.#index, options, this.#access.rules);
+    const range = rangeOf(this.#store, this.#index, this.#access, options);
     const { tree } = this.#index;
     this.#access.onRead(range, false);
     return Math.min(range.limit, Math.max(0, tree.rankOf(range.high) - tree.rankOf(range.low)));
@@ -69,12 +69,7 @@ class IndexView {
 
   deleteRange(options?: Row): number {
     this.#access.checkWritable('tableRemovals');
-    return deleteRange(
-      this.#store,
-      this.#access,
-      rangeOf(this.#store, this.#index, options, this.#access.rules),
-      options,
-    );
+    return deleteRange(this.#store, this.#access, rangeOf(this.#store, this.#index, this.#access, options), options);
   }
 
   [Symbol.iterator](): Scan {
@@ -122,6 +117,13 @@ export class TableView extends IndexView {
     return Object.freeze(change.after!.row);
   }
 
+  upsert(row: unknown): Row {
+    this.#access.checkWritable('tableAdditions');
+    const change = this.#store.prepare(undefined, row, this.#access.rules, true);
+    this.#access.apply(change);
+    return Object.freeze(change.after!.row);
+  }
+
   update(key: unknown, changes: unknown): Row {
     const store = this.#store;
     const replaces = typeof changes === 'function';
@@ -140,7 +142,7 @@ export class TableView extends IndexView {
     if (shown !== undefined && !areEqual(shown.bytes, before.bytes)) {
       throw invalidRow(store.title, 'the function of update() has written to the same row; return that change instead');
     }
-    const edit = replaces ? undefined : store.prepareEdit(before, names, values);
+    const edit = replaces ? undefined : store.prepareEdit(before, names, values, this.#access.rules);
     if (edit !== undefined) {
       this.#access.apply(edit);
       return Object.freeze(edit.after!.row);

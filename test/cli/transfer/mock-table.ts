@@ -29,8 +29,9 @@ export function mockTable(
   hidden: string[] = [],
   topics = {},
   strictness?: number,
+  indexes = {},
 ) {
-  const rows = table(schema as (row: Row) => Row, { key: 'id' });
+  const rows = table(schema as (row: Row) => Row, { key: 'id', indexes });
   const mock = mockCluster(
     defineService({
       name: 'rows',

@@ -6,7 +6,7 @@ import { hashOf } from '../../../src/kit/encoding/mod.ts';
 import { sharingCore } from '../../../src/kit/host/machine/snapshot.ts';
 import { encodeSnapshot, migratedCore, migrationReportOf, ServiceCore } from '../../../src/kit/host/mod.ts';
 import { Conversions } from '../../../src/kit/host/switch/conversions.ts';
-import { defineService, type Table, table } from '../../../src/kit/mod.ts';
+import { defineService, each, type Table, table } from '../../../src/kit/mod.ts';
 import { Place, type TableStore } from '../../../src/kit/table/mod.ts';
 import { randomOf, SEED } from '../table/model.ts';
 
@@ -20,9 +20,10 @@ const FIELDS = {
   code: z.int().nullable(),
   cents: z.int(),
   note: z.string().optional(),
+  words: z.array(z.string()).optional(),
   tags: z.array(z.object({ name: z.string() })).optional(),
 };
-const INDEXES = { key: 'id', indexes: { byOwner: ['owner', 'at'], byCents: 'cents' } };
+const INDEXES = { key: 'id', indexes: { byOwner: ['owner', 'at'], byCents: 'cents', byWord: each('words') } };
 
 interface Change {
   /** The fields of the next schema that differ; undefined removes one. */
@@ -66,6 +67,21 @@ const CHANGES: Record<string, Change> = {
     options: { unique: { byNumber: 'number' } },
     convert: ({ code, ...row }) => ({ ...row, number: code }),
   },
+  'adds an index of elements': { options: { indexes: { byWord: [each('words'), 'at'] } } },
+  'renames an indexed array': {
+    fields: { words: undefined, terms: z.array(z.string()).optional() },
+    options: { indexes: { byWord: each('terms') } },
+    convert: ({ words, ...row }) => ({ ...row, ...(words && { terms: words }) }),
+  },
+  'changes an indexed array of a few rows': {
+    convert: (row) =>
+      row.cents < 9 ? { ...row, words: row.words?.map((word: string) => `${word}s`) ?? ['none'] } : row,
+  },
+  'turns a field into an array with a unique index': {
+    fields: { code: z.array(z.int().nullable()) },
+    options: { unique: { byCode: each('code') } },
+    convert: (row) => ({ ...row, code: [row.code, row.code && -row.code] }),
+  },
   'drops an index': { options: { indexes: { byCents: 'cents' } } },
 };
 
@@ -89,7 +105,8 @@ function writerOf({ state }: ServiceCore, random: (below: number) => number, siz
     at: new Date(random(50)),
     code,
     cents: random(400),
-    ...(random(3) === 0 && { note: 'n'.repeat(random(random(40) ? 200 : 20_000)) }),
+    ...(random(3) === 0 && { note: 'n'.repeat(random(random(40) ? 200 : 90_000)) }),
+    ...(random(3) > 0 && { words: Array.from({ length: random(4) }, () => `word ${random(9)}`) }),
     ...(random(60) === 0 && { tags: [{ name: 'rare' }] }),
   });
   let lastCode = 0;

@@ -54,7 +54,7 @@ describe('An arena of pages', () => {
     const copies: Array<{ held: Page[]; tree: Tree; plain: Tree }> = [];
     const write = (...trees: Tree[]) => {
       const key = keyOf(draw.between(0, 1500));
-      const length = draw.chance(0.02) ? draw.between(8000, 60_000) : draw.between(1, 400);
+      const length = draw.chance(0.02) ? draw.between(8000, draw.chance(0.1) ? MIB : 60_000) : draw.between(1, 400);
       const value = draw.chance(0.3) ? undefined : new Uint8Array(length).fill(draw.between(1, 255));
       for (const each of trees) {
         value === undefined ? each.delete(key) : each.set(key, value);

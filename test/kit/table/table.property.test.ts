@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { hashOf, roughLength } from '../../../src/kit/encoding/mod.ts';
 import { ReadIndex, Reads, TrackedState } from '../../../src/kit/state/mod.ts';
 import { encodeField } from '../../../src/kit/table/keys.ts';
-import { holdPages, table } from '../../../src/kit/table/mod.ts';
+import { each, holdPages, table } from '../../../src/kit/table/mod.ts';
 import { capture, randomOf, SEED } from './model.ts';
 
 interface Item {
@@ -14,12 +14,14 @@ interface Item {
   at: number;
   code: bigint | null;
   text?: string;
+  tags?: string[];
+  aliases: Array<number | null>;
 }
 
 const items = table((row: Item) => row, {
   key: 'id',
-  indexes: { byOwner: ['owner', 'at'] },
-  unique: { byCode: 'code' },
+  indexes: { byOwner: ['owner', 'at'], byTag: [each('tags'), 'at'], byOwnTag: ['owner', each('tags')] },
+  unique: { byCode: 'code', byAlias: each('aliases') },
 });
 const NAMES = ['', 'a', 'a\0', 'ab', 'é', '日本', '😀', '\ud83d', '\uffff', 'ÿ'.repeat(150)];
 const order = <T>(a: T, b: T) => (a < b ? -1 : a > b ? 1 : 0);
@@ -35,11 +37,14 @@ function generators(seed: number) {
   const name = () => NAMES[random(NAMES.length)]!;
   const id = () => name() + random(50);
   const at = () => (random(40) - 10) / 2;
+  const longLength = () => [random(20_000), 65_400 + random(200), random(1_040_000)][random(3)]!;
   const fields = () => ({
     owner: name(),
     at: at(),
     code: random(3) ? null : BigInt(random(900) - 450),
-    ...(random(4) > 0 && { text: 'x'.repeat(random(random(30) ? 400 : 20_000)) }),
+    aliases: Array.from({ length: random(3) }, () => (random(5) ? random(4000) : null)),
+    ...(random(5) > 0 && { tags: Array.from({ length: random(4) }, name) }),
+    ...(random(4) > 0 && { text: 'x'.repeat(random(30) ? random(400) : longLength()) }),
   });
   const query = (): Query => {
     const [key, owner, gt, lte, limit, reverse] = [id(), name(), at() - 3, at() + 3, 1 + random(12), random(2) === 0];
@@ -47,7 +52,45 @@ function generators(seed: number) {
     const directed = (rows: Item[]) => (reverse ? rows.reverse() : rows);
     const matching = (rows: Item[]) =>
       directed(rows.filter((row) => row.owner === owner && row.at > gt && row.at <= lte).sort((a, b) => a.at - b.at));
+    const [offset, alias] = [random(random(4) ? 12 : 500), random(4000)];
+    const tagged = (rows: Item[]) =>
+      directed(
+        rows.filter((row) => row.tags?.includes(owner) && row.at > gt && row.at <= lte).sort((a, b) => a.at - b.at),
+      );
+    const byOwnTag = (rows: Item[]) =>
+      rows
+        .flatMap((row) => (row.owner === owner ? [...new Set(row.tags)].map((tag) => ({ tag, row })) : []))
+        .sort((a, b) => order(a.tag, b.tag))
+        .map(({ row }) => row);
     const all: Query[] = [
+      { ofTable: (rows) => rows.byTag.range(options), ofArray: tagged },
+      { ofTable: (rows) => rows.byTag.count(options), ofArray: (rows) => tagged(rows).length },
+      {
+        ofTable: (rows) => rows.byAlias.get(alias),
+        ofArray: (rows) => rows.find((row) => row.aliases.includes(alias)),
+      },
+      {
+        ofTable: (rows) => rows.byOwnTag.range({ prefix: [owner], reverse, offset, limit }),
+        ofArray: (rows) => directed(byOwnTag(rows)).slice(offset, offset + limit),
+      },
+      {
+        ofTable: (rows) => [...rows.scan({ reverse, offset, limit })],
+        ofArray: (rows) => directed([...rows]).slice(offset, offset + limit),
+      },
+      {
+        ofTable: (rows) => rows.byOwner.count({ ...options, offset }),
+        ofArray: (rows) => matching(rows).slice(offset).length,
+      },
+      {
+        ofTable(rows) {
+          const first = rows.byTag.page({ ...options, limit, offset: offset % 3 });
+          return [first.rows, first.next && rows.byTag.range({ ...options, offset: 1, after: first.next })];
+        },
+        ofArray(rows) {
+          const rest = tagged(rows).slice(offset % 3);
+          return [rest.slice(0, limit), rest.length > limit ? rest.slice(limit + 1) : null];
+        },
+      },
       { ofTable: (rows) => rows.get(key), ofArray: (rows) => rows.find((row) => row.id === key) },
       { ofTable: (rows) => rows.has(key), ofArray: (rows) => rows.some((row) => row.id === key) },
       { ofTable: (rows) => rows.size, ofArray: (rows) => rows.length },
@@ -77,14 +120,24 @@ function generators(seed: number) {
       assert.equal(rows.delete(key), old !== undefined);
       return others;
     }
-    const isInsert = random(10) < (old ? 1 : 9);
-    const run = () => (isInsert ? rows.insert({ id: key, ...changes }) : rows.update(key, changes));
-    const isTaken = changes.code !== null && others.some(({ code }) => code === changes.code);
-    if (isInsert === (old !== undefined) || isTaken) {
-      assert.throws(run, { code: isInsert || old ? 'DUPLICATE_KEY' : 'ROW_NOT_FOUND' });
+    if (random(150) === 0) {
+      const gte = name();
+      const rest = array.filter((row) => row.owner !== changes.owner || !row.tags?.some((tag) => tag >= gte));
+      assert.equal(rows.byOwnTag.deleteRange({ prefix: [changes.owner], gte }), array.length - rest.length);
+      return rest;
+    }
+    const method = random(5) === 0 ? 'upsert' : random(10) < (old ? 1 : 9) ? 'insert' : 'update';
+    const run = () => (method === 'update' ? rows.update(key, changes) : rows[method]({ id: key, ...changes }));
+    const isTaken = others.some(
+      ({ code, aliases }) =>
+        (code !== null && code === changes.code) ||
+        aliases.some((one) => one !== null && changes.aliases.includes(one)),
+    );
+    if (method === (old ? 'insert' : 'update') || isTaken) {
+      assert.throws(run, { code: method === 'update' && !old ? 'ROW_NOT_FOUND' : 'DUPLICATE_KEY' });
       return array;
     }
-    const row = { id: key, ...old, ...changes };
+    const row = { id: key, ...(method === 'update' && old), ...changes };
     assert.deepEqual(run(), row);
     return [...others, row].sort((a, b) => order(a.id, b.id));
   };
@@ -131,6 +184,7 @@ describe('A table', () => {
         if (step % 100 === 99) {
           assert.deepEqual(snapshot.load().raw.items.range(), snapshot.array);
           assert.equal(hashOf(state.raw, 0), hashOf({ items: items.from(array.toReversed()) }, 0));
+          assert.deepEqual(state.raw.items.byOwnTag.range(), items.from(array).byOwnTag.range());
           state = capture(state, { items })();
           snapshot = { load: capture(state, { items }), array };
           watched.clear();

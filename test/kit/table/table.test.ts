@@ -55,7 +55,10 @@ describe('The rows of a table', () => {
     assert.throws(() => rows.update(77, {}), { code: 'ROW_NOT_FOUND' });
     assert.throws(() => rows.update(2, { id: 77 }), /cannot change the key/);
     assert.throws(() => rows.update(2, { owner: '日'.repeat(400) }), /'owner' .* longer than 1024 bytes/);
-    assert.throws(() => rows.update(2, { tags: ['x'.repeat(70_000)] }), /has 700\d\d bytes, and the limit is 65535/);
+    assert.throws(
+      () => rows.update(2, { tags: ['x'.repeat(2 ** 20)] }),
+      /has 1048\d{3} bytes, and the limit is 1048576/,
+    );
     assert.deepEqual([rows.range(), hashOf(state.raw, 0), rows.byOwner.count({ prefix: ['eve'] })], [before, hash, 0]);
   });
 
@@ -105,10 +108,47 @@ describe('The rows of a table', () => {
     assert.throws(() => rows.range({ gt: Number.NaN }), { code: 'INVALID_KEY' });
   });
 
+  it('are inserted or replaced as a whole by upsert, under the key that the schema gives them', () => {
+    const User = z.object({ id: z.string().trim(), name: z.string(), note: z.string().optional() });
+    const users = table(User, { key: 'id', unique: { byName: 'name' } });
+    const rows = new TrackedState({ users: users.from([{ id: 'a', name: 'Ada', note: 'old' }]) }).writable.users;
+    assert.deepEqual(rows.upsert({ id: ' a ', name: 'Ada' }), { id: 'a', name: 'Ada' });
+    assert.throws(() => rows.upsert({ id: 'b', name: 'Ada' }), { code: 'DUPLICATE_KEY' });
+    rows.upsert({ id: 'b', name: 'Bob' });
+    assert.deepEqual(rows.range(), [
+      { id: 'a', name: 'Ada' },
+      { id: 'b', name: 'Bob' },
+    ]);
+  });
+
+  it('are skipped by an offset, which must be a count', () => {
+    const rows = shop().writable.orders;
+    for (const offset of [-1, 0.5, Number.NaN, '2', null]) {
+      assert.throws(() => rows.range({ offset } as never), { code: 'INVALID_RANGE', message: /offset is .*integer/ });
+    }
+    assert.throws(() => rows.deleteRange({ offset: undefined }), /offset of deleteRange\(\) is undefined/);
+    assert.deepEqual(
+      [rows.byOwner.deleteRange({ prefix: ['ada'], reverse: true, offset: 2 }), ids(rows)],
+      [3, [1, 3, 5, 6, 7, 8, 9]],
+    );
+  });
+
+  it('have no upsert, no offset and at most 65,535 bytes in logs before format 9', () => {
+    const rows = new TrackedState(
+      { orders: orders.from([{ id: 1, owner: 'ada' }]), texts: untyped.from([{ id: 1, text: '' } as never]) },
+      8,
+    ).writable;
+    const long = 'x'.repeat(70_000);
+    assert.throws(() => rows.orders.upsert({ id: 1, owner: 'bob' }), { code: 'NOT_ACTIVE_YET', message: /format 9/ });
+    assert.throws(() => rows.orders.range({ offset: 1 }), { code: 'INVALID_RANGE' });
+    assert.throws(() => rows.orders.insert({ id: 1, owner: 'bob', tags: [long] }), /the limit is 65535/);
+    assert.throws(() => rows.texts.update(1 as never, { text: long } as never), /the limit is 65535/);
+  });
+
   it('can have any number of different fields, and the maximum length', () => {
     const given = Array.from({ length: 300 }, (_, id) => ({
       id,
-      [id ? `f${id}` : '__proto__']: 'x'.repeat(id === 1 ? 65_530 : 1),
+      [id ? `f${id}` : '__proto__']: 'x'.repeat([1, 65_530, 65_531, 2 ** 20 - 8][id] ?? 1),
     }));
     const state = new TrackedState({ rows: untyped.from(given as never[]) });
     assert.deepEqual(capture(state, { rows: untyped })().raw.rows.range(), given);
@@ -304,7 +344,7 @@ describe('A range of a table', () => {
       [false, ''],
       [true, '\xff\xff'],
     ] as const) {
-      const range = rangeOf(store, store.indexes[1]!, { ...options, reverse });
+      const range = rangeOf(store, store.indexes[1]!, { onRead() {} }, { ...options, reverse });
       const after = cursorAt(store, range, range.prefix + suffix);
       assert.deepEqual(ids(rows.byOwner.page({ ...options, reverse, after }).rows).sort(), [3, 5, 7]);
     }

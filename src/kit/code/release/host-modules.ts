@@ -13,7 +13,7 @@ import {
   topicCursor,
   user,
 } from '../../definition/mod.ts';
-import { table } from '../../table/mod.ts';
+import { each, table } from '../../table/mod.ts';
 
 /** What a release can import from aeron-ts. Stored releases depend on these names, so none may ever be removed. */
 export const PACKAGE_MODULES: ReadonlyMap<string, object> = new Map<string, object>([
@@ -24,6 +24,7 @@ export const PACKAGE_MODULES: ReadonlyMap<string, object> = new Map<string, obje
       CallError,
       definePart,
       defineService,
+      each,
       effect,
       mergeParts,
       Rejection,

@@ -85,7 +85,7 @@ export function* writeSnapshot(
     }
     page.holders--;
     pages.pop();
-    if (pages.length % PAGES_PER_STEP === 0) {
+    if (pages.length % PAGES_PER_STEP === 0 || content.length > CHUNK_LENGTH) {
       yield 1;
     }
   }

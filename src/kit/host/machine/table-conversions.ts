@@ -75,7 +75,8 @@ export function withConvertedRows(state: unknown, step: RowStep, declared: Table
     }
     const convert = step[field] as RowConverter;
     const first = store.size > 0 ? Object(convert(store.rows().next().value)) : undefined;
-    const fits = ({ fields }: IndexSpec): boolean => !first || fields.every((name) => first[name] !== undefined);
+    const fits = ({ fields, each }: IndexSpec): boolean =>
+      !first || fields.every((name, i) => first[name] !== undefined && Array.isArray(first[name]) === (i === each));
     const key = fits(store.primary) ? store.primary : (declared.get(field) ?? store).primary;
     const others = store.indexes.slice(1).filter(fits);
     const indexes = [key, ...others.map((index) => ({ ...index, isUnique: false }))];
