@@ -11,6 +11,8 @@ import { changedTypes, type Declarations } from './changed-types.ts';
 
 const ERROR_CODES = 'Its type has the wording of each advice. names.test.ts has the codes.';
 
+const Access = "It has gained the rule 'server'. Programs write rules, and each earlier one is still valid.";
+
 const APPENDED = 'Fields were appended, as SBE allows, so its BLOCK_LENGTH has grown. Earlier messages still decode.';
 
 const NAMES_PRIVATE_MEMBER = 'This internal class names a private member, which the check removes.';
@@ -18,6 +20,7 @@ const NAMES_PRIVATE_MEMBER = 'This internal class names a private member, which 
 /** Types that have changed since each commit, and why no program that follows the documentation minds. */
 const ACCEPTED = {
   ab2abc82: {
+    Access,
     ERROR_CODES,
     MemberHealthDecoder: APPENDED,
     MemberHealthEncoder: APPENDED,
@@ -25,12 +28,13 @@ const ACCEPTED = {
       'Its `members` have lost internal fields of the consensus core. Their class is not exported.',
   },
   '96850643': {
+    Access,
     ERROR_CODES,
     MemberHealthDecoder: APPENDED,
     MemberHealthEncoder: APPENDED,
     'was/driver/streams/image/gap-tracker.d.ts:9': NAMES_PRIVATE_MEMBER,
   },
-  '48f40d10': { ERROR_CODES, 'was/driver/streams/image/gap-tracker.d.ts:10': NAMES_PRIVATE_MEMBER },
+  '48f40d10': { Access, ERROR_CODES, 'was/driver/streams/image/gap-tracker.d.ts:10': NAMES_PRIVATE_MEMBER },
 };
 
 /** The compiler cannot compare two copies of the conditional types of these, so their files must stay as they are. */

@@ -1,4 +1,11 @@
-import type { AnyHandler, AnyService, Service, Validator } from '../definition/mod.ts';
+import {
+  type AnyHandler,
+  type AnyService,
+  accessOf,
+  type Service,
+  type Topic,
+  type Validator,
+} from '../definition/mod.ts';
 import { MAX_KEY_LENGTH } from '../encoding/mod.ts';
 import { type Schema, schemaOf } from './json-schema.ts';
 import type { JsonForm } from './plain-json.ts';
@@ -76,13 +83,13 @@ export function openApi(
   const paths: Record<string, unknown> = {};
   const schemas: Record<string, Schema> = { ...ERROR_SCHEMAS };
   for (const [kind, handlers] of Object.entries({ commands, queries })) {
-    for (const [call, handler] of Object.entries(handlers).filter(([each]) => !each.startsWith('aeron:'))) {
+    for (const [call, handler] of Object.entries(handlers).filter(isDescribed)) {
       paths[`/${encodeURIComponent(call)}`] = {
         post: callOperation(kind, call, addSchemas(schemas, call, handler, form)),
       };
     }
   }
-  for (const topic of Object.keys(topics)) {
+  for (const [topic] of Object.entries(topics).filter(isDescribed)) {
     paths[`/topics/${encodeURIComponent(topic)}`] = { get: topicOperation(topic) };
   }
   return {
@@ -92,6 +99,10 @@ export function openApi(
     paths,
     components: { schemas, responses: RESPONSES },
   };
+}
+
+function isDescribed([name, guarded]: readonly [string, AnyHandler | Topic]): boolean {
+  return !name.startsWith('aeron:') && accessOf(guarded) !== 'server';
 }
 
 /** The schemas of a call, which refer to the components of the document. */

@@ -71,15 +71,32 @@ export function refusalOf(access: Access | undefined, caller: Caller): AccessDen
   }
   return access === 'user' || access === 'authenticated'
     ? new AccessDenied('UNAUTHENTICATED', 'it needs a user; log in')
-    : new AccessDenied('FORBIDDEN_CALL', `its access is '${access}'; call it directly, with such a credential`);
+    : new AccessDenied('FORBIDDEN_CALL', `its access is '${access}'; ${adviceFor(access, caller)}`);
 }
 
-function admits(access: Access, { user, principal }: Caller): boolean {
+function adviceFor(access: Access, { user, principal }: Caller): string {
+  if (access.startsWith('client') && identityIn(principal)?.role === 'gateway') {
+    return "a gateway's key is not a client's. To call it from your own web server, use access: 'server', and omit the option `user`";
+  }
+  if (user !== undefined && admits(access, { principal })) {
+    return 'no gateway serves it. Call it from your own program, without the option `user`';
+  }
+  const [role, name = '<name>'] = access.split(':');
+  const key = `\`aeron credentials create ${name} --role ${role === 'server' ? 'gateway' : role}\``;
+  const cluster = principal.length === 0 ? 'secure the cluster, and ' : '';
+  return `${cluster}call it with a key from ${key}${user === undefined ? '' : ', without the option `user`'}`;
+}
+
+function admits(access: Access, { user, principal }: Pick<Caller, 'user' | 'principal'>): boolean {
   if (user !== undefined) {
     return user !== null && (access === 'user' || access === 'authenticated');
   }
+  // `handler()` names a user or a visitor in every call and subscription, so only the server's own code gets here.
+  if (access === 'server') {
+    return mayActAs('gateway', principal);
+  }
   const identity = identityIn(principal);
-  // A gateway has no rights of its own, so a request that lost its user gains none.
+  // A gateway has no other rights of its own, so a request that lost its user gains none.
   if (access === 'user' || identity?.role === 'gateway') {
     return false;
   }
