@@ -8,7 +8,7 @@ import { allTests } from '../test/test-suites.ts';
 import { tierCosts, tierProblems } from '../test/test-tiers.ts';
 import { readTimes } from '../test/test-times.ts';
 import { unjustifiedChanges } from './behavior-changes.ts';
-import { codesNotInTable, unusedCodes } from './error-codes.ts';
+import { codesNotInTable, rejectionsOutOfStep, unusedCodes } from './error-codes.ts';
 import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
 import { layerViolations } from './layers.ts';
@@ -41,6 +41,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['ways to replace or delete a log', () => report(strayLogRemovals(sources))],
   ['error codes missing from the table', () => report(codesNotInTable(sources))],
   ['unused error codes', () => report(unusedCodes(sources))],
+  ['built-in rejections', () => report(rejectionsOutOfStep(sources))],
   ['options that nothing reads', () => report(unreadOptions(sources))],
   ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
   ['tests of the guarantees', () => report(untestedGuarantees(guarantees, tests, new Sources(), times))],

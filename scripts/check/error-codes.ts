@@ -1,5 +1,6 @@
 import { getSystemErrorMap } from 'node:util';
 import { ERROR_CODES } from '../../src/platform/mod.ts';
+import { REJECTION_CODES } from '../generate/rejections.ts';
 import { type SourceFile, withoutComments } from './imports.ts';
 
 /**
@@ -26,4 +27,21 @@ export function unusedCodes(files: readonly SourceFile[]): string[] {
     }
   }
   return Object.keys(ERROR_CODES).filter((code) => !used.has(code));
+}
+
+/** Rejections that the sources throw, but the page of errors does not list, and the reverse. */
+export function rejectionsOutOfStep(files: readonly SourceFile[]): string[] {
+  const thrown = files.flatMap(({ path, text }) =>
+    [...withoutComments(text).matchAll(/(?:new Rejection(?:<[^(]*>)?|\.rejection|\brejectionOf)\(\s*'(\w+)'/g)].map(
+      ([, code]) => ({ path, code: code! }),
+    ),
+  );
+  return [
+    ...thrown
+      .filter(({ code }) => !REJECTION_CODES.includes(code))
+      .map(({ path, code }) => `${path}: add ${code} to scripts/generate/rejections.ts`),
+    ...REJECTION_CODES.filter((listed) => !thrown.some(({ code }) => code === listed)).map(
+      (code) => `nothing throws ${code}: remove it from scripts/generate/rejections.ts`,
+    ),
+  ];
 }

@@ -20,6 +20,7 @@ import { ROOT } from '../run.ts';
 import { cliReference } from './cli-reference.ts';
 import { kitReference } from './kit-reference.ts';
 import { table } from './markdown.ts';
+import { rejections } from './rejections.ts';
 
 /** Schemas, and the folders that contain their generated codecs. */
 const CODECS: ReadonlyArray<readonly [schema: string, folder: string, runtimeModule: string]> = [
@@ -135,9 +136,11 @@ Codes never change their names. Programs find an error by its code with \`AeronE
 the compiler notices misspelt codes. It also knows the [codes of 0.1.0](#codes-renamed-in-020).
 
 For a kit call, check \`error.outcome\` as well: after \`CANCELLED\` or \`CLOSED\`, the call
-[may have been applied](../concepts/exactly-once.md#unknown-outcomes).
+[may have been applied](../concepts/exactly-once.md#unknown-outcomes). The kit's own [rejections](#rejections) are listed separately.
 
 ${table(['code', 'what happened', 'what to do'], rows)}
+
+${rejections()}
 
 ## Codes renamed in 0.2.0
 

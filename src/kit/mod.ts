@@ -51,6 +51,7 @@ export {
   type LogContext,
   mergeParts,
   Rejection,
+  type RejectionOf,
   type RowChange,
   type Service,
   type ServiceClient,

@@ -44,7 +44,7 @@ describe('error codes', () => {
 
   it('can be looked up by a program with the cause and the remedy that the manual has', () => {
     const page = readFileSync(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8');
-    const rows = [...page.matchAll(/^\| `(\w+)` \| (.+) \| (.+) \|$/gm)];
+    const rows = [...page.split('\n## ')[0]!.matchAll(/^\| `(\w+)` \| (.+) \| (.+) \|$/gm)];
     assert.deepEqual(ERROR_CODES, Object.fromEntries(rows.map(([, code, ...texts]) => [code, texts])));
   });
 

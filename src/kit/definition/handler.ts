@@ -137,7 +137,7 @@ export interface CheckedHandler<State, Input, Ctx = Context> {
   readonly input: Validator<Input>;
   /** Describes the result in the gateway's OpenAPI document. Results are not validated. */
   readonly output?: Validator;
-  /** Describes the `details` of each rejection code in the gateway's OpenAPI document. Rejections are not validated. */
+  /** Describes the `details` of each rejection code, for `Rejection.isOf` and the OpenAPI document. Rejections are not validated. */
   readonly rejections?: Readonly<Record<string, Validator>>;
   readonly handle: Handle<State, Input, Ctx>;
 }

@@ -19,7 +19,7 @@
  *
  * @module aeron-ts/kit/browser
  */
-export { CallError, Rejection, watch } from '../definition/mod.ts';
+export { CallError, Rejection, type RejectionOf, watch } from '../definition/mod.ts';
 export { fromJson, toJson } from '../wire/mod.ts';
 export type { GatewayClientOptions } from './caller.ts';
 export { type HttpClient, type HttpClientOptions, httpClient } from './http-client.ts';
