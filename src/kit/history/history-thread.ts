@@ -3,6 +3,7 @@ import { nativePlatform } from '../../platform/native/internal.ts';
 import { followDebugger, prepareDebugging, type Report, serveTasks } from '../../threads/mod.ts';
 import type { TextChunk, TextOptions } from '../transfer/mod.ts';
 import { loadCode, loadModule } from './code.ts';
+import { applyToCopy, type DryRunOptions } from './dry-run.ts';
 import { CallSearch, findCall } from './find-calls.ts';
 import { MemberLog } from './member-log.ts';
 import type {
@@ -34,6 +35,10 @@ const tasks = {
     }
     using log = new MemberLog(platform, source.directory);
     return findCall(log, await loadCode(source, log), id, report);
+  },
+  async dryRun([source, options]: readonly [Source, DryRunOptions], report: Report<Progress>) {
+    using log = new MemberLog(platform, source.directory);
+    return applyToCopy(log, await loadCode(source, log), options, report);
   },
   async whatIf([source, options]: readonly [Source, WhatIfOptions], report: Report<WhatIfProgress>) {
     using log = new MemberLog(platform, source.directory);

@@ -2,6 +2,7 @@ import type { ListenAddress } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { TaskProcess } from '../../threads/mod.ts';
 import type { TextChunk, TextOptions } from '../transfer/mod.ts';
+import type { DryRun, DryRunOptions } from './dry-run.ts';
 import type { HistoryTasks } from './history-thread.ts';
 import { parsePath } from './path.ts';
 import type {
@@ -108,6 +109,15 @@ export async function callAt(
   { onProgress, signal, inspect }: Watch & { readonly inspect?: ListenAddress | undefined } = {},
 ): Promise<Call> {
   return replaying(signal, (replayer) => replayer.run('call', [source, id, inspect], onProgress));
+}
+
+/** Returns what a call would do at the end of the log. @throws as `applyToCopy` and `openState` */
+export async function dryRun(
+  source: Source,
+  options: DryRunOptions,
+  { onProgress, signal }: Watch = {},
+): Promise<DryRun> {
+  return replaying(signal, (replayer) => replayer.run('dryRun', [source, checked(options)], onProgress));
 }
 
 /**

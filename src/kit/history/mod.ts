@@ -26,11 +26,14 @@
  *                                  index-paths.ts                           rows by an index, unless it has a hidden field
  *                                  table-rows.ts, typed-keys.ts             rows by rank, and by what a person types
  *
+ * `dryRun` (dry-run.ts) makes one more call on such a copy.
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */
 export { moduleOf, releaseIn } from './code.ts';
+export type { DryRun, TimerChange } from './dry-run.ts';
 export {
   callAt,
+  dryRun,
   historyOf,
   openState,
   prepareWhatIf,
