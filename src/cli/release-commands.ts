@@ -1,6 +1,7 @@
 import { type Command, command } from './command.ts';
 import { address, count, credentials, duration, list, modulePath, text, toggle } from './flags.ts';
 import { inspectFlags } from './inspect-flags.ts';
+import { callsService } from './targets/uses.ts';
 
 const name = text('the name of the service, if the module exports several', 'name');
 const rules = count(
@@ -38,18 +39,22 @@ export const RELEASE_COMMANDS: readonly Command[] = [
     names: ['call'],
     group: 'service',
     words: '<name> [input]',
-    cluster: { takes: '--members', isQuietInDev: true },
+    cluster: callsService,
     flags: {
       members: list('the members of the cluster; by default those of the target, or of `aeron dev`', 'addresses'),
       credentials,
       user: text('calls on behalf of an end user: an id, a JSON object, or null for a visitor', 'user'),
       key: text('an idempotency key, with which the call is safe to repeat', 'key'),
       timeout: duration('how long to wait for the cluster, and then for the answer; 15s by default'),
+      'dry-run': toggle('makes the call on a copy of the state, and prints what it would change'),
+      limit: count('with --dry-run: the number of changes that are listed; 100 by default'),
+      service: modulePath('with --dry-run: the module that exports the service, if the cluster has no release'),
       json: toggle('prints the result as one line of JSON, as the gateway does'),
     },
     summary: 'calls a command or a query, and prints the result',
     example: `call deposit '{"account":"ada","amount":5n}'`,
-    details: 'The input is JSON as for the gateway. In addition, 5n is a bigint, and a bare word is a string.',
+    details:
+      'The input is JSON as for the gateway. In addition, 5n is a bigint, and a bare word is a string. For --dry-run, see docs/operate/history.md.',
     exitCodes:
       '0: a result; 1: an error, and the call was not applied; 2: the service rejected it; 3: its outcome is unknown',
     interrupted: 'Interrupted. The call was not applied.',

@@ -73,6 +73,12 @@ describe("A laptop with only an operator's key", () => {
     assert.match(await outputOf(aeron('state', path, '--at', first)), /rows: 1\n/);
   });
 
+  it("tries a call with the cluster's release, and changes nothing", async () => {
+    const output = await outputOf(aeron('call', 'sell', '{"id":9,"owner":"eve","pin":"secret"}', '--dry-run'));
+    assert.match(output, /seats.get\(9\): \(none\) -> \{ id: 9, .*\nRows of seats: 1 inserted/);
+    await sell(9, 'eve');
+  });
+
   it("is refused with a client's key", async () => {
     assert.match(await outputOf(aeron('state', 'seats', '--credentials', 'client.key'), 1), /operator/);
   });

@@ -26,7 +26,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   new: 'template',
   target: 'backup origin credentials data',
   dev: 'members port listen console origins reset inspect inspect-port name',
-  call: 'members credentials user key timeout json',
+  call: 'members credentials user key timeout dry-run limit service json',
   build: 'out name rules',
   deploy: 'credentials dry-run yes no-compare service name rules',
   releases: 'credentials json',

@@ -91,7 +91,7 @@ export function answerText(answer: Answer): string {
   }
 }
 
-export function changeLines({ changes, moreChanges }: Call): string[] {
+export function changeLines({ changes, moreChanges }: Pick<Call, 'changes' | 'moreChanges'>): string[] {
   return [...changes.map(changeText), ...(moreChanges > 0 ? [`and ${moreChanges} more changes`] : [])];
 }
 
@@ -99,7 +99,7 @@ function changeText({ path, before, after }: Change): string {
   return `${path || 'state'}: ${valueText(before)} -> ${valueText(after)}`;
 }
 
-function outputLines({ outputs = [] }: Call): string[] {
+export function outputLines({ outputs = [] }: Pick<Call, 'outputs'>): string[] {
   return outputs.map(({ kind, name, value }) => `${kind} ${name}: ${value.text}`);
 }
 

@@ -8,24 +8,33 @@ import { type AdminLine, adminOptionsOf, clusterArguments } from '../admin-optio
 import { UsageError } from '../arguments.ts';
 import { parseCallInput } from '../call-input.ts';
 import { QUOTED_JSON } from '../shell-words.ts';
+import type { ReadingLine } from '../targets/read-cluster.ts';
 import { addressesOf } from '../targets/target.ts';
 
 const DEFAULT_TIMEOUT_MS = 15_000;
 const REJECTED = 2;
 const OUTCOME_UNKNOWN = 3;
 
-type Line = AdminLine<{ members: string[]; user: string; key: string; timeout: number; json: boolean }>;
+type Line = ReadingLine & AdminLine<{ user: string; key: string; timeout: number; 'dry-run': boolean }>;
 
 /** `aeron call <name> [input]`: calls a command or a query, and prints its result. */
 export async function call(line: Line): Promise<number> {
   const { flags, words } = line;
-  const [name, json, ...rest] = words;
+  // Only a dry run gets the directory of a member in place of the members.
+  const [name, json, ...rest] = flags.members === undefined ? words.slice(1) : words;
   if (name === undefined || rest.length > 0) {
     throw new UsageError(`needs a name and at most one input, as in: aeron call deposit ${QUOTED_JSON}`);
   }
   const input = json === undefined ? undefined : parseCallInput(json);
   const user = flags.user === undefined ? undefined : userOf(flags.user);
   const timeoutMs = flags.timeout ?? DEFAULT_TIMEOUT_MS;
+  if (flags['dry-run'] === true) {
+    return (await import('./dry-run.ts')).tryCall(line, { name, input, user, key: flags.key, timeoutMs });
+  }
+  const useless = (['limit', 'service'] as const).find((flag) => flags[flag] !== undefined);
+  if (useless !== undefined) {
+    throw new UsageError(`--${useless} has no meaning for a real call; add --dry-run, or remove it`);
+  }
   const connection = await connectionOf(line);
   await using client = await connect<AnyService>({ ...connection, name: 'aeron call', giveUpAfter: timeoutMs });
   const caller = callerOf(client);

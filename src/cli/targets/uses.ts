@@ -35,6 +35,12 @@ export const readsState: ClusterUseOf = ({ words: [first = '', ...rest], flags }
   return hasDirectory ? undefined : { takes: 'directory', readsRemotely: true };
 };
 
+/** A dry run reads the cluster as `aeron state` does. */
+export const callsService: ClusterUseOf = ({ flags }) =>
+  flags['dry-run'] === true && flags['members'] === undefined
+    ? { takes: 'directory', readsRemotely: true, isQuietInDev: true }
+    : { takes: '--members', isQuietInDev: true };
+
 /** `[dir] <other.js>`. */
 export const replaysLog: ClusterUseOf = ({ words, flags }) =>
   words.length < 2 && (flags['target'] !== undefined || /\.\w+$/.test(words[0] ?? ''))
