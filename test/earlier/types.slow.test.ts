@@ -43,6 +43,10 @@ const NOT_COMPARABLE = { definePart: 'kit/definition/parts.d.ts', usePages: 'kit
 /** The compiler cannot resolve this conditional type for type parameters. It only lets callers of a handler omit `ctx.log`. */
 const withoutOptionalLog = (text: string) => text.replace(/WithOptionalLog<(Commands|Queries|Timers)>/g, '$1');
 
+/** Nor can it compare two different conditional types in `migrate`. What is left are the steps that earlier versions accept. */
+const withoutRowSteps = (text: string) =>
+  text.replace(/ \| (EarlierRowStep|\(Step extends [^()]*EarlierRowStep\))/g, '');
+
 for (const commit of ['ab2abc82', '96850643', '48f40d10'] as const) {
   const dist = earlierRelease(commit);
   const skip =
@@ -68,7 +72,7 @@ function testDeclarations(dist: string, accepted: object): void {
 
   function unexpectedChanges(change = (text: string) => text): Map<string, string> {
     const changes = changedTypes(earlier, current, mkdtempSync(join(work, 'check-')), (text) =>
-      change(withoutOptionalLog(text)),
+      change(withoutRowSteps(withoutOptionalLog(text))),
     );
     return new Map([...changes].filter(([name]) => !(name in accepted || name in NOT_COMPARABLE)));
   }

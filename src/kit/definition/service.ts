@@ -76,10 +76,9 @@ export interface Definition<
 type Steps<State, Version extends number> = number extends Version
   ? { readonly [version: number]: ((state: never) => unknown) | EarlierRowStep }
   : {
-      readonly [Step in Before<Version>]?: Step extends Last<Version>
-        ? // biome-ignore lint/suspicious/noConfusingVoidType: a step that changes its parameter returns nothing
-          ((state: never) => State | void) | LastRowStep<State>
-        : ((state: never) => unknown) | EarlierRowStep;
+      readonly [Step in Before<Version>]?: // biome-ignore lint/suspicious/noConfusingVoidType: a step that changes its parameter returns nothing
+        | ((state: never) => Step extends Last<Version> ? State | void : unknown)
+        | (Step extends Last<Version> ? LastRowStep<State> : EarlierRowStep);
     };
 
 // biome-ignore lint/suspicious/noExplicitAny: the old rows have no declaration any more, unless the step gives them a type

@@ -13,6 +13,15 @@ const LATER_METHODS: readonly string[] = ['deleteRange', 'upsert'];
 type Indexes<Row> = Readonly<Record<string, IndexFields<Row>>>;
 type None = Record<never, never>;
 
+/** Programs may implement the exported types, so those cannot gain a method. Their declarations spell this alias out. */
+type Upserts<Row, Input> = {
+  /**
+   * Inserts a row, or replaces the whole row that has its key. Returns the stored row.
+   * @throws as `insert`; Rejection DUPLICATE_KEY only for a unique index
+   */
+  upsert(row: Input): Readonly<Row>;
+};
+
 interface TableOptions<Key, Plain, Unique> {
   /** The field or fields that identify a row. */
   readonly key: Key;
@@ -42,6 +51,7 @@ export function table<
   schema: Validator<Row, Input>,
   options: TableOptions<Key, Plain, Unique>,
 ): Table<Row, ValuesOf<Row, Key>, Input> &
+  Upserts<Row, Input> &
   TableRemovals<Row, ValuesOf<Row, Key>, Input> & {
     readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>> &
       Pick<TableRemovals<Row, ValuesOf<Row, (Plain & Unique)[Name]>>, 'deleteRange'>;
@@ -55,6 +65,7 @@ export function table<
   schema: ((row: Row) => Row) | Validator<Row>,
   options: TableOptions<Key, Plain, Unique>,
 ): Table<Row, ValuesOf<Row, Key>> &
+  Upserts<Row, Row> &
   TableRemovals<Row, ValuesOf<Row, Key>> & {
     readonly [Name in keyof (Plain & Unique)]: TableIndex<Row, ValuesOf<Row, (Plain & Unique)[Name]>> &
       Pick<TableRemovals<Row, ValuesOf<Row, (Plain & Unique)[Name]>>, 'deleteRange'>;

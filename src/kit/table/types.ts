@@ -95,9 +95,4 @@ export interface TableRemovals<Row, Values = [any], Input = Row> {
   deleteRange(options: RangeOptions<Values>): number;
   /** Replaces the row with the result of a function. Fields that are missing or undefined there are removed. */
   update(key: KeyOf<Values>, replace: (row: Readonly<Row>) => Input): Readonly<Row>;
-  /**
-   * Inserts a row, or replaces the whole row that has its key. Returns the stored row.
-   * @throws as `insert`; Rejection DUPLICATE_KEY only for a unique index
-   */
-  upsert(row: Input): Readonly<Row>;
 }
