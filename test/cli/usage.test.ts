@@ -28,7 +28,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   dev: 'members port listen console origins reset inspect inspect-port name',
   call: 'members credentials user key timeout dry-run limit service json',
   build: 'out name rules',
-  deploy: 'credentials dry-run yes no-compare service name rules',
+  deploy: 'credentials dry-run yes no-compare cancel service name rules',
   releases: 'credentials json',
   rollback: 'credentials to dry-run',
   export: 'members credentials dir at service with-hidden',
