@@ -12,6 +12,7 @@ import type {
   Validator,
   WithOptionalLog,
 } from './handler.ts';
+import { notingResultLength } from './query-length.ts';
 import { withRowSteps } from './row-steps.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
 import { withRowsQueries } from './table-topic.ts';
@@ -177,7 +178,7 @@ export function defineService<
     hidden: [],
     ...definition,
     migrate: withRowSteps(definition.migrate ?? {}),
-    limits: { ...DEFAULT_LIMITS, ...definition.limits },
+    limits: notingResultLength({ ...DEFAULT_LIMITS, ...definition.limits }, definition.limits),
   };
   checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');

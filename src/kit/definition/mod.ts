@@ -38,6 +38,7 @@ export type {
 export { isHidden } from './hidden.ts';
 export { type Method, warnOfMisplacedOptions } from './misplaced-options.ts';
 export { type ContextOf, definePart, mergeParts, type ServicePart, type StateOf } from './parts.ts';
+export { maxQueryLength } from './query-length.ts';
 export { Rejection, type RejectionOf } from './rejection.ts';
 export { type RowStep, rowStepOf } from './row-steps.ts';
 export type { AnyService, Service, ServiceLimits } from './service.ts';

@@ -126,7 +126,8 @@ export interface ServiceLimits {
    */
   readonly maxKeysLength: number;
   /**
-   * The maximum length of one encoded result, in bytes. The default of 120 KiB fits the default `maxMessageLength` of `connect`.
+   * The maximum length of one encoded result, in bytes. Without it, a query may return 16 MiB, and a command 120 KiB, which fits
+   * the default `maxMessageLength` of `connect`.
    */
   readonly maxResultLength: number;
   /** The maximum number of pending timers. 1,000,000 by default. */
