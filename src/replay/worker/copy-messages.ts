@@ -75,8 +75,13 @@ export interface FromSupervisor {
   readonly message: FromCopy<CrossingError>;
 }
 
+/** A shorter array may be a constant of the service. */
+const MIN_MOVED_LENGTH = 128 * 1024;
+
 /** The memory that moves with a message instead of being copied. */
 export function buffersIn(message: FromCopy<CrossingError>): ArrayBuffer[] {
-  const bytes = message.kind === 'answer' && (message.answer as { readonly bytes?: unknown } | undefined)?.bytes;
+  const answer = message.kind === 'answer' ? message.answer : undefined;
+  const isLong = answer instanceof Uint8Array && answer.length >= MIN_MOVED_LENGTH;
+  const bytes = isLong ? answer : (answer as { readonly bytes?: unknown } | undefined)?.bytes;
   return bytes instanceof Uint8Array ? [bytes.buffer as ArrayBuffer] : [];
 }

@@ -12,8 +12,8 @@ import {
 import { CopySupervisor } from './copy-supervisor.ts';
 
 /**
- * A clustered service that can answer questions about its state. If an answer has the field `bytes`, a Uint8Array, its memory moves
- * to the member instead of being copied.
+ * A clustered service that can answer questions about its state. If an answer is a long Uint8Array, or has one in the field
+ * `bytes`, its memory moves to the member instead of being copied.
  */
 export interface AnsweringService extends ClusteredService {
   answer(question: unknown): unknown;
