@@ -28,6 +28,7 @@ export interface NodeResponse {
   end(): unknown;
   end(text: string): unknown;
   destroy(): unknown;
+  setTimeout?(ms: number, onTimeout: () => void): unknown;
   on(event: 'close' | 'drain', listener: () => void): unknown;
 }
 

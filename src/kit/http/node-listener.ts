@@ -2,6 +2,7 @@ import { AeronError } from '../../platform/mod.ts';
 import { gatewayFailed, notApplied } from '../wire/mod.ts';
 import type { Reply } from './exchange.ts';
 import { gatewayOf } from './handler.ts';
+import { LongReplies } from './long-replies.ts';
 import { NodeIncoming, type NodeRequest, type NodeResponse } from './node-incoming.ts';
 import { errorReply } from './responses.ts';
 
@@ -22,6 +23,7 @@ export function nodeListener(
   onError: (error: unknown) => void = console.error,
 ): (request: NodeRequest, response: NodeResponse) => void {
   const gateway = gatewayOf(handle);
+  const longReplies = new LongReplies();
   const answer = (request: NodeRequest, incoming: NodeIncoming | undefined): NodeReply | Promise<NodeReply> => {
     if (request.readableDidRead) {
       throw new AeronError(
@@ -47,6 +49,8 @@ export function nodeListener(
       // A wrapper may have thrown after the call.
       reply = gateway === undefined ? { status: 500, headers: {} } : errorReply(gatewayFailed());
     }
+    const refusal = typeof reply.body === 'string' ? longReplies.admit(reply.body, response) : undefined;
+    reply = refusal === undefined ? reply : errorReply(refusal);
     // A connection that stayed open after a drained call or stream would delay `server.close()`.
     const isLast = gateway !== undefined && (gateway.service.isDraining || typeof reply.body === 'object');
     writeHead(reply, response, isLast && request.httpVersionMajor === 1);

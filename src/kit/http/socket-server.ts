@@ -4,6 +4,9 @@ import type { GuardedService } from './guarded-service.ts';
 import type { NodeIncoming } from './node-incoming.ts';
 import { type ConnectionOwner, HIGH_WATER_LENGTH, SocketConnection } from './socket-connection.ts';
 
+/** What one connection may hold even if it is alone. Each of its calls and watches can have a long result. */
+const MAX_OWN_LENGTH = 256 * 1024 ** 2;
+
 type Handshake = Parameters<WebSocketServer['handleUpgrade']>;
 /** The arguments of a server's 'upgrade' event. */
 export type Upgrade = [request: Handshake[0], stream: Handshake[1], head: Handshake[2]];
@@ -63,13 +66,13 @@ export class SocketServer implements ConnectionOwner {
     });
   }
 
-  /** Terminates the largest holder when the others together exceed the limit, so a large result alone always gets through. */
+  /** Terminates the largest holder when the others together exceed the limit, so a large result alone gets through. */
   onHeld(connection: SocketConnection, length: number): void {
     const { maxWaitingLength } = this.service.settings;
     const hasGrown = this.#hold(connection, Math.max(0, length - HIGH_WATER_LENGTH));
     if (hasGrown && this.#heldLength > maxWaitingLength) {
       const [largest, held] = [...this.#held].reduce((a, b) => (b[1] > a[1] ? b : a));
-      if (this.#heldLength - held > maxWaitingLength) {
+      if (this.#heldLength - held > maxWaitingLength || held > Math.max(maxWaitingLength, MAX_OWN_LENGTH)) {
         this.#hold(largest, 0);
         largest.terminate();
       }

@@ -218,7 +218,8 @@ async function* eventsOf(
   let rest = '';
   for (let chunk: string | undefined; (chunk = (await reader?.read().catch(() => undefined))?.value);) {
     watch.reset();
-    const blocks = (rest + chunk).split('\n\n');
+    // Searching a long event again for each of its chunks would take quadratic time.
+    const blocks = chunk.includes('\n') ? (rest + chunk).split('\n\n') : [rest + chunk];
     rest = blocks.pop()!;
     for (const block of blocks) {
       const fields = Object.fromEntries(block.split('\n').map((line) => line.split(/: ?(.*)/s)));
