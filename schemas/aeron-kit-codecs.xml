@@ -94,7 +94,14 @@
     <field name="firstSequence" id="2" type="sequence_t" description="Sequence of the first call"/>
     <data name="payload" id="3" type="varDataEncoding"
           description="[[outcome, value], ...]: 0 and a result, 1 and [code, details] of a rejection, 2 and [code, text] of a
-                       failure that was not applied, 3 when the call may have been applied and its result is forgotten"/>
+                       failure that was not applied, 3 when the call may have been applied and its result is forgotten, 5 and
+                       [id, length, piece length] of a long result: see src/kit/encoding/result-pieces.ts"/>
+  </sbe:message>
+
+  <sbe:message name="ResultPiece" id="72" sinceVersion="2" description="A part of the long result of a query, which the client has requested">
+    <field name="resultId" id="1" type="correlationId_t"/>
+    <field name="pieceOffset" id="2" type="length_t"/>
+    <data name="payload" id="3" type="varDataEncoding" description="Bytes of the outcome; none if the leader does not have it"/>
   </sbe:message>
 
   <sbe:message name="ResumeFrom" id="5"

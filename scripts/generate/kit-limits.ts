@@ -16,8 +16,10 @@ const ofService = (name: keyof typeof limits, format = count) => [format(limits[
 /** The limits of the kit and the gateway: what is limited, the default, the option, and what happens above it. */
 export const LIMITS: ReadonlyArray<readonly string[]> = [
   ['Encoded input', '128 KiB; at most 512 KiB', '`maxMessageLength` of `connect`', '`MESSAGE_TOO_LONG`'],
-  ['Encoded result', ...ofService('maxResultLength', size), '`RESULT_TOO_LONG`'],
-  ['Encoded rejection', 'Same as a result, at least 32 KiB', '', 'A `CallError` with its code'],
+  ['Encoded result of a command', ...ofService('maxResultLength', size), '`RESULT_TOO_LONG`'],
+  ['Encoded result of a query', '16 MiB', '`limits.maxResultLength`', '`RESULT_TOO_LONG`'],
+  ['Long results waiting on the leader', '64 MiB per client, 128 MiB in all', '', '`MEMORY_FULL`; ask again'],
+  ['Encoded rejection', 'Same as the result of a command, at least 32 KiB', '', 'A `CallError` with its code'],
   ['Encoded state', ...ofService('maxStateLength', size), '`STATE_TOO_LARGE`'],
   ['Memory of the leader', '80% of heap or container', '`--max-old-space-size`', '`MEMORY_FULL`'],
   ['Nesting depth of a value', count(MAX_DEPTH), '', '`NOT_PLAIN_DATA`'],
@@ -45,6 +47,7 @@ export const LIMITS: ReadonlyArray<readonly string[]> = [
   ['Gateway: memory for their inputs', size(gateway.maxWaitingLength), '`maxWaitingLength`', '503 `GATEWAY_BUSY`'],
   ['Gateway: call duration', time(gateway.deadline), '`deadline`', '503 `CALL_TIMEOUT`; the outcome may be unknown'],
   ['Gateway: subscriptions in event streams', count(gateway.maxStreams), '`maxStreams`', '503 `GATEWAY_BUSY`'],
+  ['Gateway: unsent responses above 1 MiB', '128 MiB, with `nodeListener`', '', '503 `GATEWAY_BUSY`'],
   ['Gateway: buffer per stream', '16 KiB, plus 64 messages or 256 KiB', '', 'Disconnected after a 60 s stall'],
   ['Gateway: WebSockets', count(gateway.maxSockets), '`maxSockets`', '`GATEWAY_BUSY`; clients retry'],
   [

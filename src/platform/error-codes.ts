@@ -643,8 +643,8 @@ export const ERROR_CODES = {
     'The message says which member is wrong, if that is known. See When members differ, for [the kit](../operate/divergence.md) or [a plain service](../operate/divergence.md#clustered-services).',
   ],
   MEMORY_FULL: [
-    'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little.',
-    'Remove data that is no longer needed, or start all members with more memory: `NODE_OPTIONS=--max-old-space-size=8000` is 8 GB.',
+    'The members have almost no memory left for data, and only apply calls that remove some. Or a replay for `aeron state`, `history` or `what-if` has too little. Or too many long results of queries are waiting on the leader.',
+    'Remove data that is no longer needed, or start all members with more memory: `NODE_OPTIONS=--max-old-space-size=8000` is 8 GB. Repeat a refused query later.',
   ],
   MESSAGE_LOST: [
     'In `testCluster` or `simulate`, a message or its reply was lost with a leader or a session. The service may have handled it.',
@@ -819,8 +819,8 @@ export const ERROR_CODES = {
     'Ask the service for the state. Connect with a greater `maxMessageLength` if the results are long.',
   ],
   RESULT_TOO_LONG: [
-    'The result of a command or a query is longer than a client can get.',
-    'Return less, or in several calls, or raise `limits.maxResultLength` and `maxMessageLength` of the client.',
+    'A result is longer than its limit: by default 16 MiB for a query, and 120 KiB for a command or for a client of an earlier version.',
+    'Return less, or in several calls, or raise `limits.maxResultLength`. For a command, raise `maxMessageLength` of the client too.',
   ],
   ROLLOUT_STOPPED: [
     'A rolling upgrade stopped because a check or a step failed.',

@@ -88,7 +88,7 @@ describe('A member with a small heap serves other clients while it enforces', ()
       /255/,
       (client) => client.add(undefined, { idempotencyKey: 'k'.repeat(256) }),
     ],
-    maxResultLength: ['RESULT_TOO_LONG', /maxResultLength is 122880/, (client) => client.text(200_000)],
+    maxResultLength: ['RESULT_TOO_LONG', /maxResultLength is 16778240/, (client) => client.text(17e6)],
     'the length of a rejection': ['REFUSED', /limit is 122880/, (client) => client.reject(5e6, withNewKey())],
     maxStateLength: ['STATE_TOO_LARGE', /maxStateLength/, (client) => client.keepBytes(21e6)],
     maxKeysLength: [

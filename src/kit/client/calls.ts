@@ -1,5 +1,5 @@
 import { CallError, Rejection } from '../definition/mod.ts';
-import { type CallBatch, type CallRemark, encodeCall, OutcomeCode, remarkIn } from '../encoding/mod.ts';
+import { type CallBatch, type CallRemark, encodeCall, IN_PIECES, OutcomeCode, remarkIn } from '../encoding/mod.ts';
 import { CallQueue } from './call-queue.ts';
 import { type OrderedCall, QueryOrder } from './query-order.ts';
 
@@ -112,6 +112,8 @@ export class Calls {
   #hasRefusedQueries = false;
   /** Queries that were open at an eviction. They restart only once, or one that outlasts the client timeout would never end. */
   readonly #restarted = new WeakSet<Call>();
+  /** Queries whose results arrive in pieces. */
+  readonly #announced: WeakSet<Call> = new WeakSet();
   /** The open queries up to `#acknowledged`, by sequence number. */
   readonly #overtaken = new Map<number, Call>();
   /** The sequence numbers of overtaken queries to send again. Some may have been answered since. */
@@ -160,6 +162,12 @@ export class Calls {
 
   acceptsJson(sequence: number): boolean {
     return this.#openAt(sequence)?.acceptsJson === true;
+  }
+
+  /** Whether a call is open, and its caller still waits for it. */
+  isAwaited(clientId: number, sequence: number): boolean {
+    const call = clientId === this.#clientId ? this.#find(sequence) : undefined;
+    return call !== undefined && call.patience?.hasEnded !== true;
   }
 
   /** Stores the new client id assigned by the service. */
@@ -276,6 +284,10 @@ export class Calls {
     }
     const before = this.#answeredCount;
     outcomes.forEach((sent, index) => {
+      if (sent[0] === IN_PIECES) {
+        this.#onAnnounced(firstSequence + index, sent);
+        return;
+      }
       const call = this.#removeOpen(firstSequence + index);
       if (call === undefined) {
         return;
@@ -474,11 +486,30 @@ export class Calls {
         }
         this.#open[sequence % this.#maxInFlight] = undefined;
         this.#overtaken.set(sequence, call);
-        // Its result may also have been lost.
-        this.#repeat(sequence);
+        if (!this.#announced.has(call)) {
+          // Its result may also have been lost.
+          this.#repeat(sequence);
+        }
       }
       this.#acknowledged = sequence;
     }
+  }
+
+  /** The query has run, and stays open until its pieces have arrived. Later calls do not wait for those. */
+  #onAnnounced(sequence: number, announcement: Outcome): void {
+    const call = this.#find(sequence);
+    if (call === undefined) {
+      return;
+    }
+    const remark = remarkIn(announcement);
+    remark && call.onRemark?.(remark);
+    this.#announced.add(call);
+    this.#lastAnswered = Math.max(this.#lastAnswered, sequence);
+    this.order.onRun(call);
+  }
+
+  #find(sequence: number): Call | undefined {
+    return this.#openAt(sequence) ?? this.#overtaken.get(sequence);
   }
 
   /** Sends an overtaken query again, before any new call. */

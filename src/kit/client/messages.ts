@@ -10,6 +10,7 @@ import {
   MessageHeaderEncoder,
   OpenClientEncoder,
   QueriesEncoder,
+  ResultPieceDecoder,
   ResultsDecoder,
   ResumeFromDecoder,
   StaleWatchesDecoder,
@@ -47,6 +48,8 @@ export interface ServiceMessages {
   onResults(clientId: number, firstSequence: number, outcomes: readonly Outcome[]): void;
   /** Whether the result of this call may be a `JsonText`. */
   acceptsJson?(sequence: number): boolean;
+  /** @param piece only valid during the call */
+  onResultPiece?(id: number, offset: number, piece: Uint8Array): void;
   onResumeFrom(clientId: number, sequence: number): void;
   onClientUnknown(clientId: number, refusedFrom: number): void;
   onTopicMessages(messages: TopicMessages): void;
@@ -156,6 +159,11 @@ export function receive(bytes: Uint8Array, to: ServiceMessages): boolean {
       to.onResults(results.clientId(), first, outcomesIn(payloadOf(results), first, to));
       return true;
     }
+    case ResultPieceDecoder.TEMPLATE_ID: {
+      const piece = read(new ResultPieceDecoder());
+      to.onResultPiece?.(piece.resultId(), piece.pieceOffset(), payloadOf(piece));
+      return true;
+    }
     case TopicMessagesDecoder.TEMPLATE_ID: {
       to.onTopicMessages(pageOf(read(new TopicMessagesDecoder())));
       return true;
@@ -213,6 +221,15 @@ function pageOf(decoder: TopicMessagesDecoder): TopicMessages {
   return trueOldest === undefined
     ? { topic, firstNumber, oldest, newest, messages, ...origin }
     : { topic, firstNumber: firstNumber - 1, oldest: trueOldest, newest, messages: [UNREADABLE], ...origin };
+}
+
+/** Decodes an outcome that has arrived in pieces. */
+export function outcomeIn(bytes: Uint8Array): Outcome {
+  try {
+    return decode(bytes) as Outcome;
+  } catch (error) {
+    return [UNREADABLE_OUTCOME, error];
+  }
 }
 
 function outcomesIn(payload: Uint8Array, firstSequence: number, to: ServiceMessages): Outcome[] {

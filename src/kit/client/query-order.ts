@@ -69,6 +69,13 @@ export class QueryOrder<Call extends OrderedCall> {
     return isLate;
   }
 
+  /** Stops waiting for a query that has run, although its result has yet to arrive. If it runs again, its stamp is checked. */
+  onRun(call: Call): void {
+    if (this.mayOvertake) {
+      this.#stopAwaiting(call);
+    }
+  }
+
   /** Forgets a call whose result nobody will see. Returns whether it was held. */
   cancel(call: Call): boolean {
     this.#stopAwaiting(call);

@@ -15,8 +15,12 @@ import {
 import {
   type CallRemark,
   encodeCallFor,
+  IN_PIECES,
   isIdempotencyKey,
+  type LongResult,
   MAX_KEY_LENGTH,
+  OutcomeCode,
+  pieceRequests,
   type ServiceFacts,
   withStampRequest,
   withTrace,
@@ -39,6 +43,7 @@ import * as Messages from './messages.ts';
 import { PeerCheck } from './peer-check.ts';
 import { CallPatience, ProgramCall } from './program-call.ts';
 import type { CallKind } from './query-order.ts';
+import { ResultTransfers } from './result-transfers.ts';
 import { ServiceConnection } from './service-connection.ts';
 import { type SessionOwner, Sessions, type SessionsOptions } from './sessions.ts';
 import { TopicReader } from './topic-reader.ts';
@@ -103,6 +108,14 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   readonly #topics = new FollowedTopics();
   readonly #readers = new Set<TopicReader>();
   readonly #watches: ClusterWatches;
+  readonly #transfers: ResultTransfers = new ResultTransfers({
+    isAwaited: ({ clientId, sequence }) => this.#calls.isAwaited(clientId, sequence),
+    onEnd: ({ clientId, sequence }, bytes) => {
+      const outcome: Outcome = bytes === undefined ? [OutcomeCode.UNKNOWN] : Messages.outcomeIn(bytes);
+      this.#calls.onResults(clientId, sequence, [outcome], this.#flow);
+    },
+    onLost: () => this.#calls.rewind(),
+  });
   readonly #sessions: Sessions;
   readonly #peer = new PeerCheck();
   readonly #connection = new ServiceConnection({
@@ -373,6 +386,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   onEnd(reason: unknown): void {
     this.#isClosed = true;
     this.#calls.rejectAll((wasSent) => closedError(wasSent, reason));
+    this.#transfers.clear();
     this.#watches.queries.close(reason);
     for (const reader of this.#readers) {
       reader.finish(reason);
@@ -411,6 +425,18 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#flow.onResults(firstSequence + outcomes.length - 1, this.#nowNs);
     }
     if (this.#calls.onResults(clientId, firstSequence, outcomes, this.#flow)) {
+      this.#answered();
+    }
+    for (let index = 0; index < outcomes.length; index++) {
+      const outcome = outcomes[index]!;
+      if (outcome[0] === IN_PIECES) {
+        this.#transfers.onAnnounced({ clientId, sequence: firstSequence + index }, outcome[1] as LongResult);
+      }
+    }
+  }
+
+  onResultPiece(id: number, offset: number, piece: Uint8Array): void {
+    if (this.#transfers.onPiece(id, offset, piece)) {
       this.#answered();
     }
   }
@@ -561,6 +587,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   #onLeader(): void {
     this.#flow.onInterruption(this.#nowNs);
     this.#watches.onLeader();
+    this.#transfers.clear();
     this.#areNamesComplete = false;
     this.#isHeartbeatDue = true;
     this.#sendAgain();
@@ -586,6 +613,10 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
     const ended = this.#watches.takeEnded();
     if (ended !== undefined) {
       return Messages.unwatch(ended);
+    }
+    const requests = this.#transfers.take();
+    if (requests !== undefined) {
+      return Messages.calls(pieceRequests(requests));
     }
     const maxLength = Math.min(MAX_BATCH_LENGTH, this.#maxMessageLength - Messages.OVERHEAD);
     const heartbeat = this.#isHeartbeatDue ? this.#calls.heartbeat() : undefined;
@@ -617,6 +648,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#topics.askQuiet();
       this.#watches.onTick(nowNs);
       this.#calls.repeatOvertaken();
+      this.#transfers.check();
       // The description that the leader sends after a switch may get lost.
       this.#isHeartbeatDue ||= this.#awaitedVersion !== undefined;
       this.#connection.sendSoon();

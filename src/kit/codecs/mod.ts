@@ -6,6 +6,7 @@ export * from './calls.ts';
 export * from './queries.ts';
 export * from './calls-after-queries.ts';
 export * from './results.ts';
+export * from './result-piece.ts';
 export * from './resume-from.ts';
 export * from './client-unknown.ts';
 export * from './follow.ts';

@@ -42,7 +42,7 @@ export class ResultsEncoder {
     return this;
   }
 
-  /** [[outcome, value], ...]: 0 and a result, 1 and [code, details] of a rejection, 2 and [code, text] of a failure that was not applied, 3 when the call may have been applied and its result is forgotten */
+  /** [[outcome, value], ...]: 0 and a result, 1 and [code, details] of a rejection, 2 and [code, text] of a failure that was not applied, 3 when the call may have been applied and its result is forgotten, 5 and [id, length, piece length] of a long result: see src/kit/encoding/result-pieces.ts */
   putPayload(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): ResultsEncoder {
     checkCount('length of payload', length, 1073741824);
     const start = this.limit;

@@ -3,7 +3,7 @@ import { checkNumber, createSessionOpener, type SessionOptions } from '../../lau
 import { defaultPlatform, type Platform } from '../../platform/mod.ts';
 import { clientObject, ServiceCaller } from '../client/mod.ts';
 import { type Duration, durationMs } from '../definition/mod.ts';
-import { MAX_CLIENT_NAME_LENGTH, withClientName } from '../encoding/mod.ts';
+import { acceptingPieces, MAX_CLIENT_NAME_LENGTH, withClientName } from '../encoding/mod.ts';
 
 /** The maximum number of calls in flight, which is the number of results that a service keeps for a client. */
 const MAX_IN_FLIGHT = 4096;
@@ -37,7 +37,8 @@ export async function openClient(options: ConnectOptions): Promise<object> {
   checkNumber('version', version ?? 1, 1, 2 ** 31 - 1);
   const giveUpAfterMs = giveUpAfter === undefined ? Infinity : durationMs(giveUpAfter);
   const name = nameOf(options, platform);
-  const opener = await createSessionOpener(options, giveUpAfterMs, (channel) => withClientName(channel, name), true);
+  const extendEgress = (channel: string): string => withClientName(acceptingPieces(channel), name);
+  const opener = await createSessionOpener(options, giveUpAfterMs, extendEgress, true);
   const caller = new ServiceCaller({
     platform,
     maxInFlight,

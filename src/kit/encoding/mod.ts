@@ -74,6 +74,17 @@ export { LogRules } from './log-rules.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { putList } from './put-list.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
+export {
+  acceptingPieces,
+  acceptsPieces,
+  IN_PIECES,
+  type LongResult,
+  MAX_PIECE_REQUESTS,
+  type PieceRequest,
+  pieceRequests,
+  RELEASE,
+  requestsPieces,
+} from './result-pieces.ts';
 export { roughLength } from './rough-length.ts';
 export { COMPARING_IMAGES, type ServiceFacts, timelineOf, type UpgradeFacts } from './service-facts.ts';
 export { shortLivedCopy } from './short-lived.ts';

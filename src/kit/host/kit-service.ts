@@ -13,7 +13,7 @@ import {
 } from '../../cluster/service/mod.ts';
 import { guarded, inTimeZone, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { encode, type LogFormat, roughLength } from '../encoding/mod.ts';
+import { encode, type LogFormat, requestsPieces, roughLength } from '../encoding/mod.ts';
 import { borrowPages, PageSlabs } from '../table/mod.ts';
 import { checkedState } from './captured-state.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
@@ -249,10 +249,12 @@ export class KitService implements ClusteredService {
     this.#statistics?.clients.close(session);
     this.#leader.followers.leave(session);
     this.#leader.watches.leave(session.id);
+    this.#leader.longResults.leave(session.id);
   }
 
   onRoleChange(): void {
     this.#closeCopies();
+    this.#leader.longResults.clear();
     this.#checks.member?.checkRole();
   }
 
@@ -389,7 +391,7 @@ export class KitService implements ClusteredService {
     const leader = this.#leader;
     switch (message?.kind) {
       case 'calls':
-        this.#statistics?.clients.addCalls(session, message.calls.length);
+        this.#statistics?.clients.addCalls(session, requestsPieces(message) ? 0 : message.calls.length);
         (this.upgrade.noteIfStray(message.clientId) ? this.core : this.#checks.beforeEntry(entry)).call(
           message,
           session,

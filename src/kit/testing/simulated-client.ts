@@ -11,7 +11,7 @@ import {
   WATCH,
   type WatchOptions,
 } from '../definition/mod.ts';
-import { show } from '../encoding/mod.ts';
+import { acceptingPieces, show } from '../encoding/mod.ts';
 import { rejectionOf, resultOf } from '../host/mod.ts';
 import type { Operation, SentCalls } from './history.ts';
 
@@ -163,7 +163,7 @@ export class SimulatedClient {
             aeronDirectoryName: this.#driver.aeronDirectoryName,
             ingressChannel: 'aeron:udp?term-length=64k',
             ingressEndpoints: this.#endpointsOf(memberId),
-            egressChannel: `aeron:udp?endpoint=${CLIENTS_ADDRESS}:0|term-length=64k`,
+            egressChannel: acceptingPieces(`aeron:udp?endpoint=${CLIENTS_ADDRESS}:0|term-length=64k`),
             onMessage,
             ...(egressStreamId !== undefined && { egressStreamId }),
           },

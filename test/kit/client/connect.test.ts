@@ -157,13 +157,13 @@ describe('A client of a service', () => {
     assert.equal(await client.closed, undefined);
   });
 
-  it('reports that nothing was applied when the reason or the result of a query is too long', async () => {
+  it('reports that nothing was applied when the reason is too long, and fetches such a result of a query', async () => {
     const service = start();
     const client = await service.connect<typeof counter>();
     const expected = { outcome: 'not applied', message: /9\d\d\d bytes/ };
     await assert.rejects(service.settled(client.refuse(9000)), { ...expected, code: 'NO' });
     await assert.rejects(service.settled(client.fail(9000)), { ...expected, code: 'OUT_OF_RANGE' });
-    await assert.rejects(service.settled(client.list(9000)), { ...expected, code: 'RESULT_TOO_LONG' });
+    assert.equal(await service.settled(client.list(9000)), 'x'.repeat(9000));
   });
 
   it('is an ordinary object with only the names of its service', async () => {

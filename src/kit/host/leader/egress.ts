@@ -4,6 +4,7 @@ import {
   ClientOpenedEncoder,
   ClientUnknownEncoder,
   MessageHeaderEncoder,
+  ResultPieceEncoder,
   ResultsEncoder,
   ResumeFromEncoder,
   StaleWatchesEncoder,
@@ -43,6 +44,7 @@ type PageToSend = GuardedPage & { readonly trueOldest?: number; readonly unknown
 
 const header = new MessageHeaderEncoder();
 const results = new ResultsEncoder();
+const resultPiece = new ResultPieceEncoder();
 const resume = new ResumeFromEncoder();
 const unknown = new ClientUnknownEncoder();
 const staleWatches = new StaleWatchesEncoder();
@@ -56,6 +58,7 @@ const topicMessages = new TopicMessagesEncoder();
 export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   watch?: Answers<ClientSession>['watch'];
+  long?: Answers<ClientSession>['long'];
   acceptsReads?: () => boolean;
   describeRelease?: () => ServiceFacts['release'];
   /** While it returns true, results and topic messages are dropped. Clients request them again. */
@@ -135,6 +138,14 @@ export class Egress implements Answers<ClientSession> {
         return;
       }
       start = end;
+    }
+  }
+
+  sendPiece(id: number, offset: number, piece: Uint8Array, to: ClientSession): void {
+    if (this.#isLeader && !this.isSilenced?.()) {
+      this.#reserve(piece.length);
+      resultPiece.wrapAndApplyHeader(this.#buffer, 0, header).resultId(id).pieceOffset(offset).putPayload(piece);
+      this.#send(resultPiece.limit, to);
     }
   }
 

@@ -50,6 +50,7 @@ interface Data {
 export class HeapWatch {
   isFull = false;
   readonly #heap: Heap;
+  readonly #dropResults: () => boolean;
   #polledNs = -Infinity;
   /** The length of the data at the last forced garbage collection. */
   #collectedLength = 0;
@@ -58,7 +59,9 @@ export class HeapWatch {
   #collectedNs: number = 0;
   #recheckNs: number = FIRST_RECHECK_NS;
 
-  constructor(heap: Heap) {
+  /** @param dropResults frees the results that wait for their clients, and returns whether there were any */
+  constructor(heap: Heap, dropResults: () => boolean = () => false) {
+    this.#dropResults = dropResults;
     this.#heap = heap;
   }
 
@@ -90,6 +93,10 @@ export class HeapWatch {
         : !this.isFull && share > CRITICAL
     ) {
       this.#heap.collect();
+      if (this.#heap.share + reserve > FULL && this.#dropResults()) {
+        // Their queries can be repeated, and must not make commands fail.
+        this.#heap.collect();
+      }
       if (!this.isFull && this.#heap.endConversion !== undefined && this.#heap.share + reserve > FULL) {
         // Calls matter more than a deploy.
         this.#heap.endConversion();

@@ -11,6 +11,7 @@ import { GuardedFollowers } from './guarded-followers.ts';
 import { HeapWatch } from './heap-watch.ts';
 import { identityIn } from './identity.ts';
 import { LeaderMessages } from './leader-messages.ts';
+import { LongResults } from './long-results.ts';
 import { MAX_BLOCK_ALONE_MS, MAX_BLOCK_MS, QueryLimit, type RunWithin } from './query-limit.ts';
 import { SlowQueries } from './slow-queries.ts';
 import { UnloggedQueries } from './unlogged-queries.ts';
@@ -27,6 +28,7 @@ export class Leader {
   readonly egress: Egress;
   readonly followers: Followers;
   readonly watches: Watches;
+  readonly longResults: LongResults;
   readonly messages: LeaderMessages;
   readonly slowQueries: SlowQueries | undefined;
   readonly limit: QueryLimit;
@@ -63,7 +65,17 @@ export class Leader {
       program.limits.maxTopics,
       new GuardedFollowers(parts, egress, this.limit.run),
     );
-    this.#heap = heap && new HeapWatch(heap);
+    const longResults = new LongResults({
+      platform: cluster.aeron.context.platform,
+      isAvailable: egress.acceptsReads,
+      isAnswering: () => parts.role.isMember && !egress.isSilenced?.(),
+      lackOfMemory: (length) =>
+        this.#heap?.isFull ? 'its memory is nearly full' : unguarded(() => heap?.lackOfMemory?.(length)),
+      sendPiece: (id, offset, piece, to) => egress.sendPiece(id, offset, piece, to),
+      onResult: (name, length) => this.slowQueries?.noteResult(name, length),
+    });
+    egress.long = this.longResults = longResults;
+    this.#heap = heap && new HeapWatch(heap, () => longResults.clear());
     this.watches = new Watches(
       () => cluster.aeron.context.platform.clock.nanoTime(),
       (sessionId, number, ids) => {
@@ -107,8 +119,10 @@ export class Leader {
           const outcome = question.watchId === undefined ? answer : this.watches.settle(question, answer, trace);
           const session = cluster.getClientSession(sessionId);
           if (session !== undefined) {
+            const isLong = longResults.isTooLong(outcome.length, session);
+            const sent = isLong ? longResults.hold(question, outcome, session) : outcome;
             answerLater(cluster, () =>
-              egress.sendResults(question.caller.clientId, question.sequence, OutcomeList.of(outcome), session),
+              egress.sendResults(question.caller.clientId, question.sequence, OutcomeList.of(sent), session),
             );
           }
         },
@@ -121,6 +135,7 @@ export class Leader {
 
   poll(nowNs: number): number {
     this.#isPolled = true;
+    this.longResults.poll(nowNs);
     this.#heap?.poll(nowNs, this.#p.upgrade.core);
     this.#limitGrowth(nowNs);
     return this.#pollWatches(nowNs) + (this.slowQueries?.poll(nowNs, this.#p.cluster.logPosition) ?? 0);
@@ -135,6 +150,7 @@ export class Leader {
     this.messages.onTerm();
     // Clients send their subscriptions to the new leader.
     this.followers.clear();
+    this.longResults.clear();
   }
 
   /** Sends published messages. */

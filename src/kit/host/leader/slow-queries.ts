@@ -9,6 +9,7 @@ import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
 import { QueryTrace } from '../machine/query-trace.ts';
 import type { Copy, ServiceThread } from '../service-thread.ts';
+import { MAX_PIECE_LENGTH } from './long-results.ts';
 import { callerKey, Overruns, RepeatedTimeouts } from './overruns.ts';
 import type { QueryLimit } from './query-limit.ts';
 
@@ -29,6 +30,8 @@ const TRUSTED_MS = 100;
  */
 const SHORT_MS = LONG_MS / 2;
 const SHORT_RUNS = 10;
+/** A query with a result of this many bytes counts as slow: copying them takes about that long, and cannot be interrupted. */
+const LONG_RESULT_LENGTH = 8 * 1024 * 1024;
 /** The time limit of a slow query when there is no memory for a copy, in milliseconds: well below the election timeout. */
 const WITHOUT_MEMORY_MS = 250;
 /** A copy loads the files of the member. If it fails like this, another one would too, while the member's own state is fine. */
@@ -194,6 +197,13 @@ export class SlowQueries {
   /** Gives a query that counts as slow a short time in this thread. Returns whether it has completed. */
   attempt(question: Question, run: () => void): boolean {
     return this.#overruns.attempt(question, LONG_MS, () => this.#runWithin(LONG_MS, run));
+  }
+
+  /** Called with the length of each result that is sent in pieces. */
+  noteResult(name: string, length: number): void {
+    if (length >= LONG_RESULT_LENGTH) {
+      Object.assign(this.#experienceWith(name), { isLong: true, runs: 0 });
+    }
   }
 
   get isAtRest(): boolean {
@@ -367,7 +377,10 @@ export class SlowQueries {
     const { question, sessionId } = this.#waiting.shift()!;
     const trace = question.watchId === undefined || elapsedMs === undefined ? undefined : new QueryTrace();
     const outcome = trace?.unpack(answer) ?? answer;
-    this.#answered.push({ question: { caller: question.caller, sequence: question.sequence }, outcome });
+    // `LongResults` keeps longer ones, within its limits.
+    if (outcome.length <= MAX_PIECE_LENGTH || question.needsOneMessage) {
+      this.#answered.push({ question: { caller: question.caller, sequence: question.sequence }, outcome });
+    }
     if (this.#answered.length > MAX_KEPT) {
       this.#answered.shift();
     }

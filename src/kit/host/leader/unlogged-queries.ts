@@ -2,7 +2,7 @@ import { acceptReads, type ClientSession, type Reader } from '../../../cluster/s
 import { guarded } from '../../../platform/guard/mod.ts';
 import type { SbeBuffer } from '../../../sbe/mod.ts';
 import { QueriesDecoder } from '../../codecs/mod.ts';
-import { READ_FORMAT } from '../../encoding/mod.ts';
+import { READ_FORMAT, requestsPieces } from '../../encoding/mod.ts';
 import { unitsPerMs } from '../cluster-timers.ts';
 import { decodeMessage } from '../machine/client-messages.ts';
 import type { HostParts } from '../parts.ts';
@@ -42,7 +42,7 @@ export class UnloggedQueries implements Reader {
         nowMs: Number(timestamp / unitsPerMs(cluster)),
         isLeader: true,
       };
-      for (const observer of upgrade.core.observers) {
+      for (const observer of requestsPieces(batch) ? [] : upgrade.core.observers) {
         observer.onRead?.(batch, session, entry);
       }
       upgrade.core.call(batch, session, entry, this.#egress);

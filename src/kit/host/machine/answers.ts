@@ -29,10 +29,25 @@ export interface Answers<S extends Sender = Sender> {
     to: S,
     run: (isSupervised: boolean) => Uint8Array | undefined,
   ): Uint8Array | undefined;
+  /** Without it, the result of a query is passed whole, however long it is. */
+  readonly long?: LongAnswers<S> | undefined;
   /** Whether queries get the stamps that they request: see `query-stamp.ts`. */
   readonly stampsQueries?: boolean;
   /** The timeline for the topic cursors that queries return. */
   readonly timeline?: string | undefined;
+}
+
+/** Keeps the results of queries that do not fit one message: see `result-pieces.ts`. */
+export interface LongAnswers<S> {
+  /** False for a client of an earlier version. */
+  areAcceptedBy(sender: S): boolean;
+  /** Whether an outcome of this length must be passed to `hold`. */
+  isTooLong(length: number, sender: S): boolean;
+  /** Takes over the outcome of a query, and returns the one to send in its place. */
+  hold(question: Question, outcome: Uint8Array, sender: S): Uint8Array;
+  /** Returns what `hold` has returned, if the query is repeated while its result waits. */
+  announcementOf(question: Question, sender: S): Uint8Array | undefined;
+  serve(requests: readonly unknown[], sender: S): void;
 }
 
 /** A query of a client. */
@@ -48,6 +63,8 @@ export interface Question {
   readonly batch?: Omit<CallBatch, 'calls'> | undefined;
   readonly sessionId?: number;
   readonly isStamped?: boolean;
+  /** Set if the client cannot fetch pieces. The result then has the limit of a command's. */
+  readonly needsOneMessage?: boolean;
   readonly watchId?: number | undefined;
   readonly timeline?: string | undefined;
 }

@@ -1,5 +1,5 @@
 import { AeronError } from '../../../platform/mod.ts';
-import { type Caller, Rejection } from '../../definition/mod.ts';
+import { type Caller, maxQueryLength, Rejection } from '../../definition/mod.ts';
 import { decode, hashOf, hasRule, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
 import type { TrackedState } from '../../state/mod.ts';
 import { refuseDeclarations } from '../../table/mod.ts';
@@ -28,6 +28,7 @@ import { warnOfToleratedCalls } from './tolerated-calls.ts';
 const MEASURE_INTERVAL_MS = 10_000;
 /** Rejections may have this length even if `maxResultLength` is less, so that the issues of a validator always fit. */
 const MIN_REJECTION_LIMIT = 32 * 1024;
+const QUERY_LIMIT = 'the limit of a query without limits.maxResultLength';
 /** While growth is limited, the part of a result beyond this length counts as growth, because it is kept for its client. */
 const SHORT_RESULT_LENGTH = 1024;
 /** While growth is limited, the memory for the keys of commands that remove less than their key adds, in bytes. */
@@ -276,7 +277,9 @@ export class HandlerRunner {
       machine.state.rollback();
       outcomes.removeFrom(length);
       const result = machine.state.query((state) => run(state, input, context, machine.state.rules));
-      addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
+      const { limits } = machine.service;
+      const maxLength = question.needsOneMessage ? limits.maxResultLength : maxQueryLength(limits);
+      addOutcomeOf(result, maxLength, outcomes, maxLength === limits.maxResultLength ? undefined : QUERY_LIMIT);
     };
     try {
       if (answers?.query === undefined || sender === undefined) {

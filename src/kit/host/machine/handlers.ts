@@ -111,13 +111,18 @@ function acceptedInput(
  * Adds the result of a handler as an outcome.
  * @throws AeronError NOT_PLAIN_DATA, RESULT_TOO_LONG
  */
-export function addOutcomeOf(result: unknown, maxLength: number, outcomes: OutcomeList): void {
+export function addOutcomeOf(
+  result: unknown,
+  maxLength: number,
+  outcomes: OutcomeList,
+  limit = 'limits.maxResultLength',
+): void {
   addResult(outcomes, result);
   const length = outcomes.lengthOf(outcomes.length - 1);
   if (length > maxLength) {
     throw new AeronError(
       'RESULT_TOO_LONG',
-      `the result has ${length} bytes, and limits.maxResultLength is ${maxLength}; return less, or in several calls`,
+      `the result has ${length} bytes, and ${limit} is ${maxLength}; return less, or in several calls`,
     );
   }
 }

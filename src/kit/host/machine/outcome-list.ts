@@ -3,6 +3,8 @@ import { type CallRemark, encode, hashOfBytes, OutcomeCode } from '../../encodin
 /** The usual maximum length of an outcome, used for the initial capacity of a list. */
 const USUAL_LENGTH = 32;
 const MAX_INITIAL_LENGTH = 4096;
+/** Room for a stamp, which would otherwise double the buffer of a long result. */
+const ELEMENT_LENGTH = 9;
 
 /**
  * The encoded outcomes of the calls of one message, concatenated. Creating an array for each outcome would take
@@ -36,7 +38,7 @@ export class OutcomeList implements Iterable<Uint8Array> {
     const from = this.#startOf(this.length);
     const length = end - start;
     if (from + length > this.#bytes.length) {
-      this.#resize(Math.max(from + length, 2 * this.#bytes.length));
+      this.#resize(Math.max(from + length + ELEMENT_LENGTH, 2 * this.#bytes.length));
     }
     if (length <= USUAL_LENGTH) {
       for (let i = 0; i < length; i++) {
@@ -54,6 +56,16 @@ export class OutcomeList implements Iterable<Uint8Array> {
     this.#bytes[this.#startOf(last)]!++; // The first byte of a short array contains its length.
     this.add(element);
     this.#ends[last] = this.#ends.pop()!;
+  }
+
+  /** Replaces the last outcome. `replace` may keep the one that it gets. */
+  replaceLast(replace: (outcome: Uint8Array) => Uint8Array): void {
+    const last = this.length - 1;
+    // A view saves copying, but retains the whole buffer.
+    const fillsBuffer = this.lengthOf(last) > 0.9 * this.#bytes.length;
+    const outcome = replace(fillsBuffer ? this.joined(last, last + 1) : this.at(last));
+    this.removeFrom(last);
+    this.add(outcome);
   }
 
   remarkOnLast(remark: CallRemark): void {

@@ -12,6 +12,7 @@ import {
   isUserName,
   type LogFormat,
   NEWEST_FORMAT,
+  requestsPieces,
   requestsStamp,
   roughLength,
   watchIdOf,
@@ -188,6 +189,10 @@ export class ServiceCore implements Machine {
   call<S extends Sender>(batch: CallBatch, sender: S, entry: LogEntry, answers: Answers<S>): void {
     this.instructGuard();
     const { clientId, firstSequence, calls, isRead } = batch;
+    if (requestsPieces(batch)) {
+      answers.long?.serve(calls, sender);
+      return;
+    }
     const client = isRead
       ? this.clients.peek(clientId, sender.encodedPrincipal)
       : this.clients.hear(clientId, sender.encodedPrincipal, entry.nowMs);
@@ -372,17 +377,11 @@ export class ServiceCore implements Machine {
         batch,
         sessionId: sender.id,
         isStamped,
+        needsOneMessage: answers.long?.areAcceptedBy(sender) === false,
         watchId,
         timeline: answers.timeline,
       };
-      const isAnswered =
-        watchId === undefined || answers.watch === undefined
-          ? this.#runner.query(query, question, entry, outcomes, answers, sender)
-          : this.#runner.watch(query, question, entry, outcomes, answers, sender);
-      if (isAnswered && isStamped) {
-        outcomes.extendLast(encode(client.applied));
-      }
-      return isAnswered;
+      return this.#answerQuery(query, question, client, entry, outcomes, answers, sender);
     }
     if (query !== undefined || !isNew) {
       outcomes.add(
@@ -418,6 +417,35 @@ export class ServiceCore implements Machine {
       observer.onCommand?.(name, caller, sequence, outcomes);
     }
     return true;
+  }
+
+  /** Adds the outcome of a query. Returns false if it will follow later. */
+  #answerQuery<S extends Sender>(
+    query: Run,
+    question: Question,
+    client: Client,
+    entry: LogEntry,
+    outcomes: OutcomeList,
+    answers: Answers<S>,
+    sender: S,
+  ): boolean {
+    const { long } = answers;
+    const announcement = long?.announcementOf(question, sender);
+    if (announcement !== undefined) {
+      outcomes.add(announcement);
+      return true;
+    }
+    const isAnswered =
+      question.watchId === undefined || answers.watch === undefined
+        ? this.#runner.query(query, question, entry, outcomes, answers, sender)
+        : this.#runner.watch(query, question, entry, outcomes, answers, sender);
+    if (isAnswered && question.isStamped) {
+      outcomes.extendLast(encode(client.applied));
+    }
+    if (isAnswered && long?.isTooLong(outcomes.lengthOf(outcomes.length - 1), sender)) {
+      outcomes.replaceLast((outcome) => long.hold(question, outcome, sender));
+    }
+    return isAnswered;
   }
 
   #effectHost(entry: LogEntry): EffectHost {
