@@ -34,6 +34,7 @@ export function ordersRelease({
         fill(state, [from, to]) {
           for (let id = from; id < to; id++) state.orders.insert({ id, owner: 'user' + id % 2, qty: 1, note: 'n'.repeat(100) });
         },
+        lengthen: (state, [id, length]) => void state.orders.update(id, { note: 'n'.repeat(length) }),
         run(state, [path, ...given]) {
           const steps = path.split('.');
           const method = steps.pop();

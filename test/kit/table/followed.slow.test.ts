@@ -90,6 +90,26 @@ describe('A projection of a table', () => {
     });
   });
 
+  it('gets rows that are too long for a message of a topic', async (test) => {
+    const cluster = releaseSite({ members: 1 });
+    await cluster.site.play(async () => {
+      const { client, call, change, untilEqual } = await operate(cluster, test);
+      await change({ parts: followed().replace('maxResultLength: 8000', '') });
+      await call('fill', 0, 3);
+      const { db, ended, stop } = startProjection(client);
+      await untilEqual(db);
+      await call('lengthen', 1, 1_000_000);
+      const lengths = () => Array.from(db.rows.values(), (row) => Reflect.get(row, 'note').length);
+      for (let attempt = 0; attempt < 2000 && lengths()[1] !== 1_000_000; attempt++) {
+        test.mock.timers.tick(5);
+        await cluster.site.sleep(5);
+      }
+      assert.deepEqual(lengths(), [100, 1_000_000, 100]);
+      stop();
+      await ended;
+    });
+  });
+
   it('rebuilds from the cursor of an ordinary topic, refuses that of another table, and says why it ends', async (test) => {
     const cluster = releaseSite({ members: 1 });
     await cluster.site.play(async () => {
