@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { Socket } from 'node:net';
 import { describe, it } from 'node:test';
 import { KIB, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { ResultTransfers } from '../../../src/kit/client/result-transfers.ts';
@@ -7,6 +8,8 @@ import { HeapWatch } from '../../../src/kit/host/leader/heap-watch.ts';
 import { LongResults } from '../../../src/kit/host/leader/long-results.ts';
 import type { Question } from '../../../src/kit/host/machine/answers.ts';
 import { resultOf } from '../../../src/kit/host/mod.ts';
+import { LongReplies } from '../../../src/kit/http/long-replies.ts';
+import { SocketServer } from '../../../src/kit/http/socket-server.ts';
 import { SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { bytesOf, type library, MIB } from './library.ts';
 import { assertBytes, simulatedLibrary } from './simulated-library.ts';
@@ -54,6 +57,12 @@ describe('Long results that wait on the leader', () => {
     leader.results.leave(2);
     leader.hold(4);
     assert.equal(leader.results.length, 7 * LONG.length);
+  });
+
+  it('do not include those that fit a long message, which were never refused', () => {
+    const { results } = new Leader();
+    const session = { id: 1, responseChannel: acceptingPieces('aeron:udp?term-length=4m') };
+    assert.deepEqual([results.isTooLong(500 * KIB, session), results.isTooLong(512 * KIB, session)], [false, true]);
   });
 
   it('are dropped when their client has requested nothing for ten seconds', () => {
@@ -113,6 +122,37 @@ describe('Long results that wait on the leader', () => {
     // The leader measures its memory only while several megabytes wait.
     assertBytes(await site.settled(client.bytes(200 * KIB)), 0, 200 * KIB);
     assert.equal(asked.length, 2);
+  });
+});
+
+describe('A gateway whose client reads no more', () => {
+  it('ends a long response after a minute, which makes room for the next', () => {
+    const replies = new LongReplies();
+    const text = { length: 100 * MIB } as string;
+    const newResponse = () => {
+      const socket = new Socket();
+      return Object.assign(socket, { destroy: () => socket.emit('close') });
+    };
+    const stalled = newResponse();
+    assert.equal(replies.admit(text, stalled as never), undefined);
+    assert.equal(replies.admit(text, newResponse() as never)?.code, 'GATEWAY_BUSY');
+    assert.equal(stalled.timeout, 60_000);
+    stalled.emit('timeout');
+    assert.equal(replies.admit(text, newResponse() as never), undefined);
+  });
+
+  it('ends a WebSocket that holds more than 256 MiB, even if it is the only one', () => {
+    const server = new SocketServer(
+      { settings: { maxWaitingLength: 32 * MIB }, onDrain() {} } as never,
+      assert.ifError,
+    );
+    let isOpen = true;
+    const connection = { terminate: () => (isOpen = false) };
+    const isOpenWith = (length: number) => {
+      server.onHeld(connection as never, length);
+      return isOpen;
+    };
+    assert.deepEqual([255 * MIB, 260 * MIB].map(isOpenWith), [true, false]);
   });
 });
 

@@ -6,8 +6,10 @@ import { acceptsPieces, encode, IN_PIECES, type LongResult, MAX_PIECE_REQUESTS, 
 import type { LongAnswers, Question } from '../machine/answers.ts';
 import { failureOf, isResult } from '../machine/outcome-encoding.ts';
 
-/** The longest message with a result or a piece. Clients with short term buffers get shorter ones. */
-export const MAX_PIECE_LENGTH: number = 128 * KIB;
+/** The longest message with a piece. Clients with short term buffers get shorter ones. */
+const MAX_PIECE_LENGTH = 128 * KIB;
+/** The longest message with a whole result, which is the highest `maxMessageLength` of a client. */
+export const MAX_WHOLE_LENGTH: number = 512 * KIB;
 /** The room in such a message for its headers, a stamp and a remark. */
 const OVERHEAD = 512;
 const MESSAGES_PER_TERM = 8;
@@ -59,8 +61,8 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
   /** The total length of the waiting results, in bytes. */
   length: number = 0;
   readonly #host: LongResultsHost<S>;
-  /** By session id; 0 for a client of an earlier version. */
-  readonly #pieceLengths: Map<number, number> = new Map();
+  /** The room in one message, by session id; 0 for a client of an earlier version. */
+  readonly #rooms: Map<number, number> = new Map();
   readonly #readers: Map<number, Reader> = new Map();
   #nextId: number | undefined;
 
@@ -69,11 +71,11 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
   }
 
   areAcceptedBy(session: S): boolean {
-    return this.#pieceLengthOf(session) > 0 && this.#host.isAvailable();
+    return this.#roomOf(session) > 0 && this.#host.isAvailable();
   }
 
   isTooLong(length: number, session: S): boolean {
-    return length > this.#pieceLengthOf(session) && this.areAcceptedBy(session);
+    return length > this.#roomOf(session) && this.areAcceptedBy(session);
   }
 
   announcementOf(question: Question, session: S): Uint8Array | undefined {
@@ -139,7 +141,7 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
 
   leave(sessionId: number): void {
     this.#drop(sessionId);
-    this.#pieceLengths.delete(sessionId);
+    this.#rooms.delete(sessionId);
   }
 
   /** Drops all results. Returns whether there were any. */
@@ -150,11 +152,15 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
     return hadResults;
   }
 
-  #pieceLengthOf({ id, responseChannel }: S): number {
-    let length = this.#pieceLengths.get(id);
+  #pieceLengthOf(session: S): number {
+    return Math.min(this.#roomOf(session), MAX_PIECE_LENGTH - OVERHEAD);
+  }
+
+  #roomOf({ id, responseChannel }: S): number {
+    let length = this.#rooms.get(id);
     if (length === undefined) {
-      length = acceptsPieces(responseChannel) ? pieceLengthIn(responseChannel) : 0;
-      this.#pieceLengths.set(id, length);
+      length = acceptsPieces(responseChannel) ? roomIn(responseChannel) : 0;
+      this.#rooms.set(id, length);
     }
     return length;
   }
@@ -209,7 +215,7 @@ function keyOf({ caller, sequence }: Question): string {
 }
 
 /** The consensus module has checked the term length, and may have replaced the one that the client chose. */
-function pieceLengthIn(responseChannel: string): number {
+function roomIn(responseChannel: string): number {
   const termLength = parseSize(/[?|]term-length=(\d+[kmg]?)/i.exec(responseChannel)?.[1] ?? '64k');
-  return Math.min(MAX_PIECE_LENGTH, Math.max(termLength, 64 * KIB) / MESSAGES_PER_TERM) - OVERHEAD;
+  return Math.min(MAX_WHOLE_LENGTH, Math.max(termLength, 64 * KIB) / MESSAGES_PER_TERM) - OVERHEAD;
 }

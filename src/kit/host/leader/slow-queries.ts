@@ -9,7 +9,7 @@ import type { LogEntry } from '../machine/handler-context.ts';
 import { failureOf } from '../machine/outcome-encoding.ts';
 import { QueryTrace } from '../machine/query-trace.ts';
 import type { Copy, ServiceThread } from '../service-thread.ts';
-import { MAX_PIECE_LENGTH } from './long-results.ts';
+import { MAX_WHOLE_LENGTH } from './long-results.ts';
 import { callerKey, Overruns, RepeatedTimeouts } from './overruns.ts';
 import type { QueryLimit } from './query-limit.ts';
 
@@ -378,7 +378,7 @@ export class SlowQueries {
     const trace = question.watchId === undefined || elapsedMs === undefined ? undefined : new QueryTrace();
     const outcome = trace?.unpack(answer) ?? answer;
     // `LongResults` keeps longer ones, within its limits.
-    if (outcome.length <= MAX_PIECE_LENGTH || question.needsOneMessage) {
+    if (outcome.length <= MAX_WHOLE_LENGTH || question.needsOneMessage) {
       this.#answered.push({ question: { caller: question.caller, sequence: question.sequence }, outcome });
     }
     if (this.#answered.length > MAX_KEPT) {
