@@ -81,7 +81,7 @@ const code = {
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },
   platform: 'node',
-  external: ['acorn', 'age-encryption', 'aws4fetch', /^csv-parse/, 'esbuild', 'jose', 'ws'],
+  external: ['@sqlite.org/sqlite-wasm', 'acorn', 'age-encryption', 'aws4fetch', /^csv-parse/, 'esbuild', 'jose', 'ws'],
   transform: { target: 'es2022' },
   // Whoever imports something of these modules loads all of it. Otherwise there would be three times as many files.
   treeshake: { moduleSideEffects: [{ test: pathPattern(`/src/(${modules.join('|')})/`), sideEffects: true }] },

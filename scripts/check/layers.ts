@@ -128,10 +128,16 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/tracing': { imports: ['platform', 'kit/definition', 'kit/encoding'] },
   'kit/client': { imports: [...KIT, 'kit/tracing'] },
   'kit/transfer': { imports: ['platform/traits', ...KIT_BASE, 'kit/encoding', 'kit/table', 'kit/host', 'kit/wire'] },
+  'kit/sql': {
+    imports: ['platform', 'agrona', 'threads', 'kit/table', 'kit/wire'],
+    access: 'globals',
+    libraries: ['@sqlite.org'],
+  },
   'kit/history': {
     imports: [
       ...KIT,
       'kit/transfer',
+      'kit/sql',
       'cluster/codecs',
       'cluster/files',
       'cluster/protocol',

@@ -8,6 +8,7 @@ import { inspectFlags } from './inspect-flags.ts';
 import { RELEASE_COMMANDS } from './release-commands.ts';
 import {
   observesMembers,
+  queriesState,
   readsState,
   replaysLog,
   runsClusterTool,
@@ -520,6 +521,27 @@ export const COMMANDS: readonly Command[] = [
     details: REMOTE_DETAILS,
     interrupted: INTERRUPTED,
     run: async (line) => (await import('./service/state.ts')).state(line),
+  }),
+  command({
+    names: ['sql'],
+    group: 'service',
+    words: '[dir] [statement]',
+    cluster: queriesState,
+    flags: {
+      at: moment("the point in time, which is also 'now' in the statement; the latest state by default"),
+      timeout: duration('the time limit of the statement; 1m by default'),
+      ...SERVICE_FLAG,
+      ...REMOTE_FLAGS,
+      json: toggle('prints one line of JSON; docs/operate/sql.md lists its fields'),
+      csv: toggle('prints CSV, which is safe to open in a spreadsheet'),
+    },
+    summary: 'runs read-only SQL on the current or a past state of a service',
+    example: 'sql "select owner, count(*) from seats group by owner" --target production',
+    details:
+      'Without a statement, it lists the tables and their columns. The dialect is that of SQLite. It reads a copy of the state as ' +
+      '`aeron state` does, and the code of the service runs on this machine. See docs/operate/sql.md.',
+    interrupted: INTERRUPTED,
+    run: async (line) => (await import('./service/sql.ts')).sql(line),
   }),
   command({
     names: ['history'],

@@ -881,6 +881,10 @@ export const ERROR_CODES = {
     'The archive does not replay a snapshot for the tool.',
     'Check that the member runs. Another `aeron.cluster.tool.replay.channel` helps if its port is in use.',
   ],
+  SQL_FAILED: [
+    'A statement for `aeron sql` or the console is invalid, would write, or has exceeded a limit of time, memory or size.',
+    'The message names the mistake or the limit. `aeron sql` without a statement lists the tables and their columns.',
+  ],
   STALE_STATE: [
     'A handler has used a part of the state that it got in an earlier call, or after it had ended, or has read the declaration of a table.',
     'Read the state from the first parameter in each call. Handlers are not async, and keep nothing in variables.',

@@ -41,6 +41,16 @@ export const callsService: ClusterUseOf = ({ flags }) =>
     ? { takes: 'directory', readsRemotely: true, isQuietInDev: true }
     : { takes: '--members', isQuietInDev: true };
 
+/** `[dir] [statement]`. A statement may have slashes too. */
+export const queriesState: ClusterUseOf = (line) => {
+  const [first = '', ...rest] = line.words;
+  if (rest.length > 1 || (rest.length > 0 && /^(select|with)$/i.test(first))) {
+    throw new UsageError('takes the statement as one argument; put it in double quotes');
+  }
+  const isStatement = rest.length === 0 && /\s|^select\b/i.test(first) && !existsSync(first);
+  return readsState(isStatement ? { ...line, words: [] } : line);
+};
+
 /** `[dir] <other.js>`. */
 export const replaysLog: ClusterUseOf = ({ words, flags }) =>
   words.length < 2 && (flags['target'] !== undefined || /\.\w+$/.test(words[0] ?? ''))

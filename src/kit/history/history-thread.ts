@@ -1,6 +1,7 @@
 import type { ListenAddress } from '../../agrona/internal.ts';
 import { nativePlatform } from '../../platform/native/internal.ts';
 import { followDebugger, prepareDebugging, type Report, serveTasks } from '../../threads/mod.ts';
+import type { SqlRequest } from '../sql/mod.ts';
 import type { TextChunk, TextOptions } from '../transfer/mod.ts';
 import { loadCode, loadModule } from './code.ts';
 import { applyToCopy, type DryRunOptions } from './dry-run.ts';
@@ -55,6 +56,7 @@ const tasks = {
   },
   look: ([path, options]: readonly [string, LookOptions], report: Report<Progress>) =>
     reader!.look(path, options, report),
+  sql: (request: SqlRequest, report: Report<Progress>) => reader!.sql(request, report),
   nextChunk(options: TextOptions): TextChunk {
     chunks ??= reader!.tableText(options);
     return chunks.next().value;

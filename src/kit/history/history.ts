@@ -1,6 +1,7 @@
 import type { ListenAddress } from '../../agrona/internal.ts';
 import { AeronError } from '../../platform/mod.ts';
 import { TaskProcess } from '../../threads/mod.ts';
+import type { SqlRequest, SqlResult } from '../sql/mod.ts';
 import type { TextChunk, TextOptions } from '../transfer/mod.ts';
 import type { DryRun, DryRunOptions } from './dry-run.ts';
 import type { HistoryTasks } from './history-thread.ts';
@@ -45,6 +46,12 @@ export interface StateView extends AsyncDisposable {
    */
   look(path?: string, options?: LookOptions): Promise<Page>;
   /**
+   * Runs a read-only statement. In a state that was opened at a moment, 'now' is that moment.
+   * @param signal closes the state
+   * @throws AeronError SQL_FAILED
+   */
+  sql(request: Omit<SqlRequest, 'nowMs'>, signal?: AbortSignal): Promise<SqlResult>;
+  /**
    * Applies everything that the cluster has committed since, and returns the new moment. While that is unknown, because the
    * member is not running, the state stays where it is.
    * @throws as `openState`
@@ -72,6 +79,10 @@ export async function openState(
       },
       warnings,
       look: async (path = '', options = {}) => replayer.run('look', [path, checked(options)]),
+      sql(request, ending) {
+        const nowMs = when && ('timeMs' in when ? when : at).timeMs;
+        return untilAborted(replayer, ending, replayer.run('sql', { ...request, nowMs }));
+      },
       async follow() {
         at = await replayer.run('follow', undefined);
         return at;

@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import type { Report } from '../../threads/mod.ts';
+import { runSql, type SqlRequest, type SqlResult } from '../sql/mod.ts';
 import { type TextChunk, type TextOptions, tableText } from '../transfer/mod.ts';
 import type { Code } from './code.ts';
 import { look } from './look.ts';
@@ -27,6 +28,12 @@ export class StateReader implements Disposable {
   look(path: string, options: LookOptions, report: Report<Progress>): Page {
     const { service } = this.#replay ?? this.#moveTo(this.at, report);
     return look(this.#code.values, service.state, path, this.at, options);
+  }
+
+  /** @throws AeronError SQL_FAILED; as `Replay` */
+  sql(request: SqlRequest, report: Report<Progress>): Promise<SqlResult> {
+    const { service } = this.#replay ?? this.#moveTo(this.at, report);
+    return runSql(service.state, this.#code.values.hidden, request);
   }
 
   tableText(options: TextOptions): Iterator<TextChunk> {

@@ -11,7 +11,7 @@
  *     null-marker.ts  the word that stands for a missing value in a file
  *     cells.ts        the spelling of an export
  */
-export { nameIn } from './cells.ts';
+export { headerCell, nameIn, plainCell } from './cells.ts';
 export type { Cell } from './column.ts';
 export { dateFormOf } from './column-dates.ts';
 export type { DateForm } from './conventions.ts';
@@ -20,4 +20,4 @@ export { momentsIn } from './dates.ts';
 export { LongRow } from './long-row.ts';
 export { fieldsFor, fieldsIn, UNNAMED } from './names.ts';
 export { parseJson } from './nested-text.ts';
-export { type TextChunk, type TextOptions, tableText, unknownTable } from './table-text.ts';
+export { csvLine, type TextChunk, type TextOptions, tableText, unknownTable } from './table-text.ts';
