@@ -2,11 +2,15 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { AeronError, absolutePath, printable, withSlashes } from '../agrona/internal.ts';
 import { memberCountFile } from '../cluster/protocol/mod.ts';
-import type { LogReader } from '../console/mod.ts';
-import { callAt, historyOf, openState, type Source } from '../kit/history/mod.ts';
+import type { LogReader, StateCopy } from '../console/mod.ts';
+import { callAt, historyOf, openState, type Source, type StateView } from '../kit/history/mod.ts';
 import { readServiceNote } from '../kit/host/mod.ts';
+import { cellText } from '../kit/sql/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { hasUnixTools } from '../platform/traits/mod.ts';
+
+/** The longest text of a value in the result of a statement. */
+const MAX_CELL_LENGTH = 2000;
 
 /** Guesses the name of a service from that of its module or directory: 'shop.js', 'data/shop-0'. */
 const nameIn = (path: string) => basename(path).replace(/(-\d+|\.\w+)$/, '');
@@ -38,8 +42,21 @@ export function newLogReader(given: readonly string[], module: string | undefine
       const hasLog = isOfKit && existsSync(join(directory, 'archive'));
       return hasLog ? printable(noted ?? nameIn(module ?? directory)) : undefined;
     },
-    openState: async (directory, options) => openState(sourceOf(directory), options),
+    openState: async (directory, options) => copyOf(await openState(sourceOf(directory), options)),
     historyOf: async (directory, options) => historyOf(sourceOf(directory), options),
     callAt: async (directory, id, options) => callAt(sourceOf(directory), id, options),
+  };
+}
+
+function copyOf(view: StateView): StateCopy {
+  return {
+    ...view,
+    get at() {
+      return view.at;
+    },
+    async sql(request) {
+      const result = await view.sql(request);
+      return { ...result, rows: result.rows.map((row) => row.map((value) => cellText(value, MAX_CELL_LENGTH))) };
+    },
   };
 }

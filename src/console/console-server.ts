@@ -85,7 +85,7 @@ type Answer = (request: IncomingMessage, response: ServerResponse) => void | Pro
  *     GET /metrics       the same, for Prometheus
  *     POST /login        exchanges a token for a cookie. Beyond loopback, the routes above need one of them.
  *     POST /action       { directory, action }, with the token: see `operator-action.ts`
- *     POST /inspect      a question about state or history, with either token: see `view/inspection.ts`
+ *     POST /inspect      a question about state or history, or SQL, with either token: see `view/inspection.ts`
  */
 export class ConsoleServer {
   readonly #watcher: Watcher;

@@ -7,7 +7,9 @@ import type { Answers, Call, Level, Look, Question, Reply } from './view/mod.ts'
 const CHILDREN_PER_PAGE = 20;
 const ROWS_PER_PAGE = 25;
 const CALLS_PER_PAGE = 25;
-/** The number of searches of the log that run at a time, each with a copy of the state. Further ones wait. */
+/** A statement holds up the other questions about its copy of the state, so it gets less time than on the command line. */
+const SQL_LIMITS = { timeoutMs: 30_000, maxRows: 500 };
+/** The number of statements and searches of the log that run at a time, each with a copy of the state. Further ones wait. */
 const MAX_SEARCHES = 2;
 /** Errors that concern one path, and leave the copy of the state usable. */
 const PATH_ERRORS: readonly string[] = ['INVALID_STATE_PATH', 'UNKNOWN_STATE_PATH'];
@@ -56,6 +58,10 @@ export class Inspector {
           const { at, warnings } = copy;
           return { at, warnings, levels: await Promise.all(question.looks.map((look) => levelOf(copy, look))) };
         });
+      case 'sql':
+        return this.#search(watch, () =>
+          this.#copies.use(directory, question.at, watch, (copy) => resultOf(copy, question.statement)),
+        );
       case 'history':
         return this.#search(watch, () => {
           const found: Call[] = [];
@@ -85,6 +91,19 @@ export class Inspector {
     const ended: Promise<unknown> = result.then(forget, forget);
     this.#searches.add(ended);
     return result;
+  }
+}
+
+async function resultOf(copy: StateCopy, statement: string): Promise<Answers['sql']> {
+  const { at } = copy;
+  try {
+    const { warnings, ...result } = await copy.sql({ statement, ...SQL_LIMITS });
+    return { at, warnings: [...copy.warnings, ...warnings], result };
+  } catch (error) {
+    if (AeronError.hasCode(error, 'SQL_FAILED')) {
+      return { at, warnings: copy.warnings, result: error.message };
+    }
+    throw error;
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Answers, Call, GridQuery, Level, Moment, Progress, When } from './view/mod.ts';
+import type { Answers, Call, GridQuery, Level, Moment, Progress, SqlTable, When } from './view/mod.ts';
 
 export interface Watch<P = Progress> {
   readonly onProgress: (progress: P) => void;
@@ -38,6 +38,12 @@ export interface StateCopy {
       readonly grid: (GridQuery & { readonly limit: number }) | undefined;
     },
   ): Promise<Level>;
+  /** @throws AeronError SQL_FAILED, after which the copy is still usable */
+  sql(request: {
+    readonly statement: string;
+    readonly timeoutMs: number;
+    readonly maxRows: number;
+  }): Promise<SqlTable & { readonly warnings: readonly string[] }>;
   /** Applies what the cluster has committed since. */
   follow(): Promise<unknown>;
   close(): Promise<void>;

@@ -12,12 +12,14 @@ export function questionIn(body: Fields): Question {
   switch (body['kind']) {
     case 'state':
       return { kind: 'state', directory, at: whenIn(body['at']), looks: looksIn(body['looks']) };
+    case 'sql':
+      return { kind: 'sql', directory, at: whenIn(body['at']), statement: textIn(body, 'statement') };
     case 'history':
       return { kind: 'history', directory, path: optional('path'), before: optional('before') };
     case 'call':
       return { kind: 'call', directory, id: textIn(body, 'id') };
     default:
-      throw new Error("The kind of a question is 'state', 'history' or 'call'.");
+      throw new Error("The kind of a question is 'state', 'sql', 'history' or 'call'.");
   }
 }
 

@@ -35,7 +35,7 @@ export const PAGES = ['Cluster', 'Streams', 'Archive', 'Errors', 'Counters'] as 
 /** Follows the link to one of the pages, and waits for it. */
 export async function showPage(
   page: Page,
-  name: (typeof PAGES)[number] | 'Service' | 'State' | 'History',
+  name: (typeof PAGES)[number] | 'Service' | 'State' | 'History' | 'SQL',
 ): Promise<void> {
   if (name === 'Streams' || name === 'Counters') {
     await page.getByRole('link', { name: 'Aeron details' }).click();

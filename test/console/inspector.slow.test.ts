@@ -75,6 +75,15 @@ describe('Questions about the state and the history', () => {
     assert.deepEqual([log.open, log.follows], [['live'], 2]);
   });
 
+  it('include SQL, for the same tokens and on the same state, which a wrong statement leaves open', async () => {
+    const question = { kind: 'sql', directory, statement: 'selec' };
+    assert.equal((await post(question, { token: 'guess' })).status, 401);
+    assert.equal((await post({ ...question, statement: 7 })).status, 400);
+    await repliesTo(STATE);
+    const [{ answer }] = await repliesTo(question);
+    assert.deepEqual([answer.result, log.open, log.follows], ['near "selec": syntax error', ['live'], 2]);
+  });
+
   it('hold two states at most, of which the present one stays, and none after the console has ended', async () => {
     for (const at of [undefined, { position: 1 }, { position: 2 }, { position: 3 }]) {
       await repliesTo({ ...STATE, at });

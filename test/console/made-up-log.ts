@@ -34,6 +34,7 @@ export class MadeUpLog implements LogReader {
       at: { position: 1_000, timeMs: NOW_MS },
       warnings: [],
       look: async (path) => this.#look(path),
+      sql: async ({ statement }) => this.#sql(statement),
       follow: async () => this.follows++,
       close: async () => void this.open.splice(this.open.indexOf(name), 1),
     };
@@ -48,6 +49,14 @@ export class MadeUpLog implements LogReader {
 
   async callAt(_: string, id: string): Promise<Call> {
     return madeUpCall(id);
+  }
+
+  #sql(statement: string): Awaited<ReturnType<StateCopy['sql']>> {
+    if (statement !== '') {
+      throw new AeronError('SQL_FAILED', `near "${statement}": syntax error`);
+    }
+    const rows = this.#texts.map((text) => [text, '1', text].map((each) => ({ type: 'other', text: each })));
+    return { columns: ['table', 'rows', 'columns'], rows, hasMore: false, warnings: [] };
   }
 
   #look(path: string): Level {

@@ -10,15 +10,17 @@ import { type PageProps, useLive } from './live.ts';
 import logo from './logo.svg';
 import { useRoute } from './route.ts';
 import { ServicePage } from './service-page.tsx';
+import { SqlPage } from './sql-page.tsx';
 import { StatePage } from './state-page.tsx';
 import { StreamsPage } from './streams-page.tsx';
 
-type PageName = Finding['page'] | 'service' | 'state' | 'history';
+type PageName = Finding['page'] | 'service' | 'state' | 'history' | 'sql';
 
 const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Content: ComponentType<PageProps> }>> = {
   service: { title: 'Service', Content: ServicePage },
   state: { title: 'State', Content: StatePage },
   history: { title: 'History', Content: HistoryPage },
+  sql: { title: 'SQL', Content: SqlPage },
   cluster: { title: 'Cluster', Content: ClusterPage },
   streams: { title: 'Streams', Content: StreamsPage },
   archive: { title: 'Archive', Content: ArchivePage },
@@ -27,7 +29,7 @@ const PAGES: Readonly<Record<PageName, { readonly title: string; readonly Conten
 };
 
 /** The pages about services of `aeron-ts/kit`, those about any cluster, and those under "Aeron details". */
-const OF_SERVICES: readonly PageName[] = ['service', 'state', 'history'];
+const OF_SERVICES: readonly PageName[] = ['service', 'state', 'history', 'sql'];
 const OF_CLUSTERS: readonly PageName[] = ['cluster', 'archive', 'errors'];
 const DETAILS: readonly PageName[] = ['streams', 'counters'];
 
@@ -72,7 +74,7 @@ export function App() {
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
         Skip to the content
       </button>
-      <header class={page === 'state' || page === 'history' ? 'compact' : undefined}>
+      <header class={isOfServices && page !== 'service' ? 'compact' : undefined}>
         <nav aria-label="Pages">
           <span class="logo" style={{ backgroundImage: `url("${CSS.escape(logo)}")` }} />
           {[...(services.length > 0 || hasLogs || isOfServices ? OF_SERVICES : []), ...OF_CLUSTERS].map((name) =>

@@ -1,8 +1,9 @@
-/** The parts that the pages for state and history have in common. */
+/** The parts that the pages for state, history and SQL have in common. */
 import type { ComponentChild } from 'preact';
-import { bytesText, type LogSource, type Question } from '../view/mod.ts';
+import { bytesText, type LogSource, type Question, type When } from '../view/mod.ts';
 import type { Asked } from './ask.ts';
 import type { Parameters } from './route.ts';
+import { localTimeText } from './times.ts';
 import { storeToken } from './token.ts';
 
 export function NoSource() {
@@ -19,11 +20,14 @@ interface FormProps {
   readonly parameters: Parameters;
   /** Receives the path and the directory, and a function that reads the further fields. */
   readonly onSubmit: (parameters: Parameters, field: (name: string) => string) => void;
+  /** The field in place of the path, and the text of the button. */
+  readonly subject?: ComponentChild;
+  readonly action?: string;
   readonly children?: ComponentChild;
 }
 
 /** Asks for a path and a directory. The fields keep what was typed until the URL changes. */
-export function QuestionForm({ sources, parameters, onSubmit, children }: FormProps) {
+export function QuestionForm({ sources, parameters, onSubmit, subject, action = 'Show', children }: FormProps) {
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const data = new FormData(event.currentTarget as HTMLFormElement);
@@ -35,17 +39,19 @@ export function QuestionForm({ sources, parameters, onSubmit, children }: FormPr
   const others = sources.toSorted((a, b) => a.directory.localeCompare(b.directory));
   return (
     <form class="question" onSubmit={submit}>
-      <label class="path">
-        Path
-        <input
-          name="path"
-          defaultValue={parameters.path ?? ''}
-          placeholder={'such as accounts.get("ada")'}
-          autoComplete="off"
-          autoCapitalize="off"
-          spellcheck={false}
-        />
-      </label>
+      {subject ?? (
+        <label class="path">
+          Path
+          <input
+            name="path"
+            defaultValue={parameters.path ?? ''}
+            placeholder={'such as accounts.get("ada")'}
+            autoComplete="off"
+            autoCapitalize="off"
+            spellcheck={false}
+          />
+        </label>
+      )}
       {children}
       {sources.length > 1 && (
         <label>
@@ -61,14 +67,44 @@ export function QuestionForm({ sources, parameters, onSubmit, children }: FormPr
         </label>
       )}
       <button type="submit" class="main">
-        Show
+        {action}
       </button>
     </form>
   );
 }
 
+/** The field `time` of a form. */
+export function AsOf({ parameters: { time } }: { readonly parameters: Parameters }) {
+  const shown = time === undefined ? '' : localTimeText(Number(time));
+  return (
+    <label>
+      As of
+      <input name="time" type="datetime-local" step={1} defaultValue={shown} />
+    </label>
+  );
+}
+
+/** Reads that field. A second includes all of its milliseconds. A position remains until a time is typed. */
+export function momentIn(typed: string, { position }: Parameters): Parameters {
+  return typed === '' ? { position } : { time: `${new Date(typed).getTime() + 999}` };
+}
+
+export function whenOf({ position, time }: Parameters): When | undefined {
+  return position !== undefined
+    ? { position: Number(position) }
+    : time === undefined
+      ? undefined
+      : { timeMs: Number(time) };
+}
+
 /** Shows why there is no answer yet: a replay is under way, the token is missing, or something has failed. */
-export function Status<Q extends Question>({ asked }: { readonly asked: Asked<Q> }) {
+export function Status<Q extends Question>({
+  asked,
+  work = 'Reading the log …',
+}: {
+  readonly asked: Asked<Q>;
+  readonly work?: string;
+}) {
   const { isWaiting, progress, failure, needsToken, askAgain, last } = asked;
   if (needsToken) {
     const submit = (event: SubmitEvent) => {
@@ -101,9 +137,7 @@ export function Status<Q extends Question>({ asked }: { readonly asked: Asked<Q>
     return null;
   }
   const isKnown = progress !== undefined && progress.total > 0;
-  const text = isKnown
-    ? `Replaying the log: ${bytesText(progress.done)} of ${bytesText(progress.total)}`
-    : 'Reading the log …';
+  const text = isKnown ? `Replaying the log: ${bytesText(progress.done)} of ${bytesText(progress.total)}` : work;
   return (
     <p class="progress">
       <span id="progress">{text}</span>

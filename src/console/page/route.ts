@@ -5,6 +5,7 @@ export interface Parameters {
   /** The directory to read; by default the best one. */
   readonly in?: string | undefined;
   readonly path?: string | undefined;
+  readonly sql?: string | undefined;
   /** The moment of a state: a position of the log, or a time in milliseconds since 1970. */
   readonly position?: string | undefined;
   readonly time?: string | undefined;
@@ -39,8 +40,8 @@ function placeIn(hash: string): string {
 }
 
 /** Returns the parameters that stay the same while a user pages through a table, or looks up its rows. */
-export function withoutGrid({ in: directory, path, position, time, call, before }: Parameters): Parameters {
-  return { in: directory, path, position, time, call, before };
+export function withoutGrid({ in: directory, path, sql, position, time, call, before }: Parameters): Parameters {
+  return { in: directory, path, sql, position, time, call, before };
 }
 
 function routeIn(hash: string): ReturnType<typeof useRoute> {
@@ -48,7 +49,7 @@ function routeIn(hash: string): ReturnType<typeof useRoute> {
   return { name, parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
-export function linkTo(page: 'state' | 'history', parameters: Parameters): string {
+export function linkTo(page: 'state' | 'history' | 'sql', parameters: Parameters): string {
   const given = Object.entries(parameters).filter(([, value]) => value !== undefined && value !== '');
   return given.length === 0 ? `#${page}` : `#${page}?${new URLSearchParams(given)}`;
 }

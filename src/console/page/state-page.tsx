@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
-import { countText, type Level, type Look, MAX_LOOKS, type When } from '../view/mod.ts';
+import { countText, type Level, type Look, MAX_LOOKS } from '../view/mod.ts';
 import { useAnswer } from './ask.ts';
 import { queryIn, TableGrid } from './grid.tsx';
-import { NoSource, QuestionForm, Status, Warnings } from './inspection.tsx';
+import { AsOf, momentIn, NoSource, QuestionForm, Status, Warnings, whenOf } from './inspection.tsx';
 import type { PageProps } from './live.ts';
 import { linkTo, type Parameters, withoutGrid } from './route.ts';
-import { localTimeText, momentText } from './times.ts';
+import { momentText } from './times.ts';
 import { type Opened, Tree } from './tree.tsx';
 
 /** Shows the state of a service as a tree, and a table as a grid: the present one, or that of a moment. */
@@ -13,22 +13,14 @@ export function StatePage({ view: { sources = [], timeMs }, parameters }: PagePr
   if (sources.length === 0) {
     return <NoSource />;
   }
-  const { time, position } = parameters;
-  const shownTime = time === undefined ? '' : localTimeText(Number(time));
   const show = (given: Parameters, field: (name: string) => string) => {
-    const typed = field('time');
-    // A second includes all of its milliseconds. A position remains until a time is typed.
-    const moment = typed === '' ? { position } : { time: `${new Date(typed).getTime() + 999}` };
     const kept = given.path === parameters.path ? { ...parameters, position: undefined, time: undefined } : {};
-    location.hash = linkTo('state', { ...kept, ...given, ...moment });
+    location.hash = linkTo('state', { ...kept, ...given, ...momentIn(field('time'), parameters) });
   };
   return (
     <div key={JSON.stringify(withoutGrid(parameters))}>
       <QuestionForm sources={sources} parameters={parameters} onSubmit={show}>
-        <label>
-          As of
-          <input name="time" type="datetime-local" step={1} defaultValue={shownTime} />
-        </label>
+        <AsOf parameters={parameters} />
       </QuestionForm>
       <State directory={parameters.in ?? sources[0]!.directory} parameters={parameters} nowMs={timeMs} />
     </div>
@@ -136,12 +128,4 @@ function State({ directory, parameters, nowMs }: StateProps) {
 
 function isEmptyOrSimple(level: Level | string): level is Level & { readonly value: { readonly size?: 0 } } {
   return typeof level === 'object' && !level.value.size;
-}
-
-function whenOf({ position, time }: Parameters): When | undefined {
-  return position !== undefined
-    ? { position: Number(position) }
-    : time === undefined
-      ? undefined
-      : { timeMs: Number(time) };
 }

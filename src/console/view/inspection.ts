@@ -90,9 +90,20 @@ export interface Call extends Moment {
   readonly moreChanges: number;
 }
 
-/** The questions, by their kind. Without `at`, the state is the present one. Without `path`, the history has all calls. */
+/** The rows that a statement has returned, with the type 'null', 'number' or 'other' for each value. */
+export interface SqlTable {
+  readonly columns: readonly string[];
+  readonly rows: ReadonlyArray<readonly Shown[]>;
+  readonly hasMore: boolean;
+}
+
+/**
+ * The questions, by their kind. Without `at`, the state is the present one. Without `path`, the history has all calls. An empty
+ * statement lists the name, the size and the columns of each table.
+ */
 export type Question = { readonly directory: string } & (
   | { readonly kind: 'state'; readonly at?: When | undefined; readonly looks: readonly Look[] }
+  | { readonly kind: 'sql'; readonly at?: When | undefined; readonly statement: string }
   | { readonly kind: 'history'; readonly path?: string | undefined; readonly before?: string | undefined }
   | { readonly kind: 'call'; readonly id: string }
 );
@@ -103,6 +114,12 @@ export interface Answers {
     readonly warnings: readonly string[];
     /** One for each look: the level, or the reason why there is none. */
     readonly levels: ReadonlyArray<Level | string>;
+  };
+  readonly sql: {
+    readonly at: Moment;
+    readonly warnings: readonly string[];
+    /** The rows, or the reason why the statement has failed. */
+    readonly result: SqlTable | string;
   };
   readonly history: {
     readonly calls: readonly Call[];
