@@ -100,7 +100,7 @@ function endWithReader(outlivesReader = false): void {
       throw error;
     }
     if (!outlivesReader) {
-      void import('../threads/mod.ts').then(({ exitProcess }) => exitProcess());
+      void import('./exit.ts').then(({ exitProcess }) => exitProcess());
     }
   });
 }

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { readSync } from 'node:fs';
 
 const BOLD = '\u001b[1m';
@@ -76,7 +75,8 @@ export function printError(line: string): void {
 export async function printAll(pieces: Iterable<string>): Promise<void> {
   for (const piece of pieces) {
     if (!process.stdout.write(piece)) {
-      await once(process.stdout, 'drain');
+      // `events.once` would throw when the reader has closed the output, which ends the process quietly instead.
+      await new Promise((resolve) => process.stdout.once('drain', resolve));
     }
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -11,6 +12,7 @@ import { describeLog } from '../history/served.ts';
 import { article, favorite, QUESTION, user } from './conduit.ts';
 import { type Conduit, startConduit } from './conduit-cluster.ts';
 
+const AERON = join(ROOT, 'build/dist/aeron.js');
 const [EARLIER, ALL] = [2000, 3000];
 const SCHEMA = `set time zone 'UTC';
   create table users (id int, username text, bio text, "isActive" boolean, points bigint, wei numeric);
@@ -78,8 +80,7 @@ describe('aeron sql, on three running members', { skip: WITHOUT_POSTGRES }, () =
 
   const inPostgres = async (text: string): Promise<unknown[][]> =>
     (await postgres.pool.query({ text, rowMode: 'array' })).rows;
-  const aeron = (...words: string[]) =>
-    spawnSync(process.execPath, [join(ROOT, 'build/dist/aeron.js'), 'sql', ...words], { encoding: 'utf8' });
+  const aeron = (...words: string[]) => spawnSync(process.execPath, [AERON, 'sql', ...words], { encoding: 'utf8' });
   const rowsOf = (...words: string[]): unknown[][] => {
     const { status, stdout, stderr } = aeron(...words, '--json');
     assert.equal(status, 0, stderr);
@@ -151,6 +152,13 @@ describe('aeron sql, on three running members', { skip: WITHOUT_POSTGRES }, () =
       /^table +rows +columns\n[- ]+\nusers +30 +id, username, bio, isActive, points, wei\narticles .*\nfavorites .*\n$/,
     );
     assert.match(stderr, /\n3 rows at .* \(position \d+\)\n$/);
+  });
+
+  it('ends quietly when its reader has closed the output', async () => {
+    const child = spawn(process.execPath, [AERON, 'sql', conduit.directory, 'select * from articles']);
+    child.stdout.once('data', () => child.stdout.destroy());
+    const [errors, [code]] = await Promise.all([child.stderr.toArray(), once(child, 'close')]);
+    assert.equal(code, 0, errors.join(''));
   });
 
   it('ends a statement at its time limit, and finishes it with a longer one', () => {
