@@ -50,6 +50,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   gateway:
     'listen service origins responses deadline tls-cert tls-key jwt-keys jwt-issuer jwt-audience jwt-claims allow-anonymous authenticate credentials',
   state: 'at search limit offset service members credentials json',
+  sql: 'at timeout service members credentials json csv',
   history: 'from to limit before call inspect inspect-port service members credentials messages schema session json',
   'what-if': 'from to limit service json',
   'verify-determinism': 'service egress schema',
@@ -57,7 +58,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 
 const WITH_TARGET =
-  /^(call|deploy|releases|rollback|export|import|effects|members|skip|backup|restore|repair|standby|rollout|gateway|cluster-tool|state|history|what-if|top|explain|doctor|console|metrics)$/;
+  /^(call|deploy|releases|rollback|export|import|effects|members|skip|backup|restore|repair|standby|rollout|gateway|cluster-tool|state|sql|history|what-if|top|explain|doctor|console|metrics)$/;
 
 /** The commands whose summary says everything. */
 const WITHOUT_DETAILS =
