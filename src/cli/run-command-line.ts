@@ -6,6 +6,7 @@ import { checkRuntime } from './check-runtime.ts';
 import type { Command } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { helpOf, printVersion, usage } from './help.ts';
+import { checkNoDryRunWasMeant } from './lost-dry-run.ts';
 import { checkQuoting } from './shell-words.ts';
 
 type Line = CommandLine<Record<string, unknown>>;
@@ -42,6 +43,9 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     await checkRuntime(command.names[0]);
     checkQuoting(rest);
     const given = { ...parseArguments(rest, command.flags, command.tool === undefined), trapSignals };
+    if (command.flags?.['dry-run'] !== undefined && given.flags['dry-run'] === undefined) {
+      checkNoDryRunWasMeant(rest);
+    }
     const line = await withCluster(command, given);
     explainFlags(command, given);
     return await command.run(line);

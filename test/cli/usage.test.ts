@@ -7,6 +7,7 @@ import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { address, text, toggle } from '../../src/cli/flags.ts';
 import { helpOf } from '../../src/cli/help.ts';
+import { checkNoDryRunWasMeant } from '../../src/cli/lost-dry-run.ts';
 import { parseMoment } from '../../src/cli/moments.ts';
 import { answerText, callText, changeLines, differenceLines } from '../../src/cli/output/history-output.ts';
 import { ProgressBar } from '../../src/cli/output/progress-bar.ts';
@@ -305,6 +306,9 @@ describe('a command line', () => {
       'what-if ~ a --limit x',
     ],
     [/'x' is not a moment/, 'state ~ --at x', 'history ~ --from x', 'what-if ~ a --to x'],
+    [/--(user|name) has no value, and would take --dry-run/, 'call a --user --dry-run', 'deploy --name --dry-run'],
+    [/--dry-run is not a flag after '--'/, 'call a -- --dry-run'],
+    [/type --dry-run with two hyphens/, 'call a \u2014dry-run', 'rollback \u2013dry-run'],
     [/needs <other.js>/, 'what-if ~'],
     [/needs --service <module.js>/, 'verify-determinism ~'],
     [/needs <member-dir>/, 'verify-determinism --service a'],
@@ -317,6 +321,14 @@ describe('a command line', () => {
       }
     });
   }
+
+  it('whose --dry-run npm has taken for itself is refused, unlike one that runs during a dry run of npm', () => {
+    const check = (command: string) => () =>
+      checkNoDryRunWasMeant([], { npm_config_dry_run: 'true', npm_command: command });
+    assert.throws(check('run-script'), /npm run <script> -- --dry-run/);
+    assert.throws(check('run'), /npm has taken/);
+    assert.doesNotThrow(check('publish'));
+  });
 
   it('with an impossible path is refused in one line, with the path and advice', async (context) => {
     const shell = new Shell(context);
