@@ -119,7 +119,8 @@ export function misfitKey(field: string, cause: unknown, hidden: readonly string
     fields && [field, ...fields].some((name) => hidden.includes(name))
       ? `table '${field}' has several rows with the same ${fields.join(', ')}`
       : (cause as Error).message;
-  const message = `a new key or index does not fit the stored rows: ${problem}. Fix the rows first, with a command or a migration`;
+  const remedy = /with each\(/.test(problem) ? '' : '. Fix the rows first, with a command or a migration';
+  const message = `a new key or index does not fit the stored rows: ${problem}${remedy}`;
   return new AeronError('STATE_MISMATCH', message);
 }
 

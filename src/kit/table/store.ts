@@ -121,6 +121,12 @@ export class TableStore implements TableSummary {
       // It differs from every stored key before the cut, so it keeps its place in their order.
       return (key + (encoded ?? NO_VALUE)).slice(0, MAX_KEY_LENGTH + 1);
     }
+    if (Array.isArray(value)) {
+      throw new AeronError(
+        'INVALID_KEY',
+        `key field '${field}' of ${this.title} is an array; index its elements with each('${field}'), and look up one element at a time`,
+      );
+    }
     const what =
       typeof value === 'object' ? 'an object or invalid date' : typeof value === 'number' ? 'NaN' : typeof value;
     const problem =

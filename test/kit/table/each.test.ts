@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { look } from '../../../src/kit/history/look.ts';
 import { Values } from '../../../src/kit/history/values.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
-import { each, storeOf, table } from '../../../src/kit/table/mod.ts';
+import { each, storeOf, table, withDeclaredTables } from '../../../src/kit/table/mod.ts';
 import { mockTable } from '../../cli/transfer/mock-table.ts';
 
 const Post = z.object({ id: z.number(), tags: z.array(z.string()).nullish(), links: z.array(z.number()).default([]) });
@@ -43,6 +43,13 @@ describe('An index on each element of an array', () => {
     // @ts-expect-error
     const wrong = table(Post, { key: 'id', indexes: { by: each('id') } });
     assert.throws(() => wrong.from([{ id: 1 }]), { code: 'INVALID_KEY', message: /field 'id' .* is not an array/ });
+  });
+
+  it('is what the error for a plain index on an array advises', () => {
+    const state = { rows: untyped({}).from([{ id: 1, tags: ['a'] } as never]) };
+    const deploy = (by: unknown) => withDeclaredTables(state, { rows: untyped({ indexes: { by } }) });
+    assert.throws(() => deploy('tags'), /is an array; index its elements with each\('tags'\), [^.]*$/);
+    assert.doesNotThrow(() => deploy(each('tags')));
   });
 
   it('refuses elements that cannot be keys or take too much space, and changes nothing', () => {
