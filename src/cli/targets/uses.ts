@@ -47,6 +47,9 @@ export const queriesState: ClusterUseOf = (line) => {
   if (rest.length > 1 || (rest.length > 0 && /^(select|with)$/i.test(first))) {
     throw new UsageError('takes the statement as one argument; put it in double quotes');
   }
+  if (rest.length > 0 && /^\s*(select|with)\s/i.test(first) && !existsSync(first)) {
+    throw new UsageError('takes the directory first, and then the statement');
+  }
   const isStatement = rest.length === 0 && /\s|^select\b/i.test(first) && !existsSync(first);
   return readsState(isStatement ? { ...line, words: [] } : line);
 };

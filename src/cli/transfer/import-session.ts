@@ -210,7 +210,10 @@ export class ImportSession {
 
   #problemOf(error: Rejection | CallError, { cells }: FileRow): string {
     if (!Rejection.is(error)) {
-      return error.message;
+      return error.message.replace(
+        /; send it in parts$/,
+        '; a row must fit into one call. Shorten its longest field in the file, and append the rest with a command',
+      );
     }
     const { code, details } = error;
     switch (code) {

@@ -48,7 +48,7 @@ export function explain({ code, message }: EngineError, circumstances: Circumsta
   const [, what, given = ''] = /^no such (table|column): "?(.*?)(?:" - should this be .*)?$/s.exec(message) ?? [];
   if (what === undefined) {
     return /^near "\w+": syntax/.test(message)
-      ? `${message}. If a name is also a keyword, put it in double quotes.`
+      ? `${message}. Check the spelling there. A name that is also a keyword needs double quotes.`
       : message;
   }
   const name = given.split('.').at(-1)!;

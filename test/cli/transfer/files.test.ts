@@ -60,7 +60,7 @@ describe('An imported file', () => {
     [FILE.replace('42', '"42'), /line 3: a quote is not closed/],
     [FILE.replace('42', '"4"2'), /line 3: a quote is inside/],
     [FILE.replace('Zoë', '"a\r\nb"').replace('\n8', '\n\n007'), /line 5: id = '007' is already in the table/],
-    [FILE.replace('Zoë', 'x'.repeat(140_000)), /line 2: .*too long/],
+    [FILE.replace('Zoë', 'x'.repeat(140_000)), /line 2: .*too long; a row must fit into one call/],
   ] as const) {
     it(`is refused with ${message.source}`, () => assert.rejects(mockTable().load(file), message));
   }

@@ -53,7 +53,7 @@ export function mockTable(
   const traffic: unknown[] = [];
   const send: ImportOptions['send'] = async (request) => {
     if (encode(request).length > MAX_MESSAGE_LENGTH) {
-      throw notApplied('MESSAGE_TOO_LONG', 'the call is too long');
+      throw notApplied('MESSAGE_TOO_LONG', 'the call is too long; send it in parts');
     }
     traffic.push(request);
     try {

@@ -207,7 +207,7 @@ describe('SQL on a state', () => {
     );
     await refuses(/no column 'ada'.* Put text in single quotes/, 'select id from users where name = "ada"');
     const state = { order: shop.orders };
-    await refuses(/near "order": syntax error.* put it in double quotes/, 'select id from order', state);
+    await refuses(/near "order": syntax error.* keyword needs double quotes/, 'select id from order', state);
     assert.deepEqual(await valuesOf('select id from "order"', state), [2]);
   });
 
@@ -280,6 +280,7 @@ describe('The command aeron sql', () => {
     assert.deepEqual(useOf('select 4/2'), { takes: 'directory', readsRemotely: true });
     assert.deepEqual([useOf('data/shop-0'), useOf('my data', 'select 1')], [undefined, undefined]);
     assert.throws(() => useOf('select', '1'), /put it in double quotes/);
+    assert.throws(() => useOf('select 1', 'backups'), /the directory first/);
   });
 
   it('is alone with the console in loading SQLite', () => {
