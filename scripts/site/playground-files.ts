@@ -25,7 +25,7 @@ const withoutDescriptions: Plugin = {
 /**
  * Exports, by file, that return undefined or are never called unless an option is set. Neither a story nor edited code can set
  * those options: credentials, event logs, tracing, name resolvers, loss injection, other flow and congestion control, extensions,
- * `retention`, `maxReplayNs`, `snapshotsInBackground` and `snapshotOnStop`. Nor does the playground run effects, imports or history tools, follow tables, or switch to a
+ * `retention`, `maxReplayNs`, `snapshotsInBackground` and `snapshotOnStop`. Nor does the playground run gateways, standbys, a debugger, effects, imports or history tools, follow tables, or switch to a
  * second version. Its services have neither Zod nor a thread of their own, and the kit's offers are not watched.
  */
 const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
@@ -97,6 +97,11 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'table/zod-tests.ts': ['FieldTests', 'fieldTestsOf'],
   'table/zod-shortcut.ts': ['ZodShortcut'],
   'tracing/call-span.ts': ['CallSpan', 'startCallSpan'],
+  'encoding/json-writer.ts': ['JsonWriter'],
+  'state/view-mirror.ts': ['ViewMirror'],
+  'divergence/copy-verifier.ts': ['CopyVerifier'],
+  'divergence/standby-verifier.ts': ['StandbyVerifier'],
+  'congestion-control/adaptive-congestion-control.ts': ['AdaptiveCongestionControl'],
 };
 
 const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, names]) => ({
@@ -110,9 +115,9 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
       }
       // Without other exports, the module's tables go too.
       if (code.match(/^export (?!type|interface)/gm)?.length === names.length) {
-        return names.map((name) => `export const ${name} = () => undefined;`).join('\n');
+        return names.map((name) => `export function ${name}() {}`).join('\n');
       }
-      return code.replace(declaration, 'export const $1 = () => undefined;');
+      return code.replace(declaration, 'export function $1() {}');
     },
   },
 }));
