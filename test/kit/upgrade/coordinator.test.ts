@@ -92,6 +92,7 @@ describe('The leader of an upgrade with previous', () => {
     assert.equal(finish(member).isPaused, false);
     thread.copies[0]!.answer(undefined, 2500.4);
     thread.copies[0]!.answer(true);
+    thread.copies[0]!.answer({ plan: { filled: [], early: [] }, rewritten: [], isBlocking: true, isLasting: false });
     member.work();
     member.expire('check');
     member.commit();

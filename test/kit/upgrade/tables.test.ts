@@ -41,6 +41,13 @@ function answer(member: HostedService, { copies }: PlayedThread, elapsedMs = 1):
   member.work();
 }
 
+/** Answers all questions that follow the migration. */
+function answerRest(member: HostedService, thread: PlayedThread, elapsedMs = 1): void {
+  for (let i = 0; i < 5 && !thread.copies[0]!.isClosed; i++) {
+    answer(member, thread, elapsedMs);
+  }
+}
+
 describe('Tables in an upgrade with previous', () => {
   const edits: Record<string, OrdersEdit> = {
     'a new index': { options: BY_OWNER },
@@ -79,7 +86,7 @@ describe('Tables in an upgrade with previous', () => {
     answer(member, thread, 20_000);
     assert.equal(checks, 0);
     member.call(['fill', [SIZE, SIZE + 520]]);
-    answer(member, thread, 25_000);
+    answerRest(member, thread, 25_000);
     assert.equal(checks, SIZE + 512);
     member.expire('check');
     member.commit();
@@ -95,7 +102,7 @@ describe('Tables in an upgrade with previous', () => {
         member.expire('check');
         answer(member, thread);
         member.call(['run', ['orders.update', 500, { qty: -1 }]], ['fill', [SIZE, SIZE + later]]);
-        answer(member, thread);
+        answerRest(member, thread);
         return [
           finish(member),
           /get\(500\)/.test(member.errors.join()),
@@ -121,22 +128,16 @@ describe('Tables in an upgrade with previous', () => {
     assert.deepEqual([finish(member), store.written], [1, undefined]);
   });
 
-  it('get an index that takes too long through a second table', () => {
+  it('get an index that takes too long by an upgrade with a stop', () => {
     const thread = new PlayedThread();
     const refused = filled(after({ options: BY_OWNER }), thread);
     refused.expire('check');
     answer(refused, thread, 31_000);
-    assert.match(refused.errors.join(), /building new indexes takes more than 30 s.*second table/);
+    assert.match(refused.errors.join(), /takes more than 30 s.*move to releases.*upgrade with a stop/);
 
-    const second = after({
-      fields: `orders, moved: table(Order, { ${BY_OWNER} })`,
-      parts: `commands: { move(s) {
-      for (const row of s.orders.range({ limit: 500 })) { s.moved.insert(row); s.orders.delete(row.id); }
-      return s.moved.byOwner.count(); } }`,
-    });
-    const member = filled(second);
-    finish(member);
-    assert.deepEqual([member.result('move'), member.result('move')], [500, SIZE]);
+    const restarted = host(define({ version: 2, options: BY_OWNER })).startFrom(refused);
+    restarted.term();
+    assert.equal(restarted.result('run', ['orders.byOwner.count']), SIZE);
   });
 });
 
@@ -169,7 +170,7 @@ describe('A migration that loses rows', () => {
     member.call(['fill', [0, 2]]);
     member.expire('check');
     answer(member, thread);
-    answer(member, thread);
+    answerRest(member, thread);
     member.call(['fill', [2, 4]]);
     assert.equal(finish(member), 1);
     assert.match(member.errors.join(), /loses 1 row of orders/);

@@ -326,10 +326,12 @@ export class Trial {
   }
 
   #tooSlow(limitMs: number): TrialResult {
-    const advice =
-      this.deploy && hasLargeTable(this.#p.upgrade.core)
-        ? 'convert tables with a step such as `{ orders: (row) => newRow }`, which has no limit'
-        : 'let the handlers convert each entry when they use it';
+    const forTables = this.deploy
+      ? 'convert tables with a step such as `{ orders: (row) => newRow }`, which has no limit'
+      : 'move to releases, whose new indexes and row steps have no limit';
+    const advice = hasLargeTable(this.#p.upgrade.core)
+      ? forTables
+      : 'let the handlers convert each entry when they use it';
     return this.#overLimit(
       `the migration takes more than ${limitMs / 1000} s, for which all calls would wait; ${advice}`,
     );
