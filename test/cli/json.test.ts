@@ -46,10 +46,10 @@ describe('with --json, the fields are those of docs/reference/tools.md:', () => 
 
   for (const { flags = {}, names } of COMMANDS) {
     const [name = ''] = names;
-    // history.test.ts checks the commands that need the log of a service. The last three need a running cluster.
+    // The tests of history and SQL check the commands that need the log of a service. The last three need a running cluster.
     if (
       !Object.hasOwn(flags, 'json') ||
-      ['state', 'history', 'what-if', 'call', 'releases', 'effects'].includes(name)
+      ['state', 'history', 'what-if', 'sql', 'call', 'releases', 'effects'].includes(name)
     ) {
       continue;
     }
