@@ -6,7 +6,7 @@ import { EVENT_HEADERS, eventStream, topicEvent } from './event-stream.ts';
 import type { Incoming, Reply } from './exchange.ts';
 import type { ExpectedUser } from './expected-user.ts';
 import type { GuardedService, Pending } from './guarded-service.ts';
-import type { JsonForm } from './plain-json.ts';
+import type { ReplyForm } from './plain-json.ts';
 import { frameText, isAnswer, relay } from './relay.ts';
 import { bodyOf, inputOf } from './request-input.ts';
 
@@ -22,7 +22,7 @@ export class EventRoutes {
   }
 
   /** Streams one topic. */
-  follow(request: Incoming, name: string, form: JsonForm, expected: ExpectedUser | undefined): Promise<Reply> {
+  follow(request: Incoming, name: string, form: ReplyForm, expected: ExpectedUser | undefined): Promise<Reply> {
     const service = this.#service;
     // A browser repeats the address when it connects again, and adds the header.
     const after = request.header('last-event-id') ?? request.url.searchParams.get('after') ?? undefined;

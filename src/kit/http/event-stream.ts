@@ -1,6 +1,6 @@
 import { parseCursor } from '../definition/mod.ts';
 import { type GatewayFrame, HEARTBEAT_MS } from '../wire/mod.ts';
-import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
+import { JSON_WRITERS, type ReplyForm } from './plain-json.ts';
 import { COMMON_HEADERS } from './responses.ts';
 
 /** Without `no-transform` and the last header, compression middleware and nginx hold events back until a buffer is full. */
@@ -22,7 +22,7 @@ const encoder = new TextEncoder();
 type Producer = (write: (text: string) => void, ready: () => Promise<void>) => Promise<void>;
 
 /** Formats an event of a stream with one topic. Its id is the cursor after which a reader continues. */
-export function topicEvent({ type, cursor, value }: GatewayFrame, form: JsonForm): string {
+export function topicEvent({ type, cursor, value }: GatewayFrame, form: ReplyForm): string {
   // `EventSource` uses the name 'error' for lost connections.
   const name = type === 'message' ? '' : `event: ${type === 'error' ? 'failure' : type}\n`;
   return `${name}${cursor === undefined ? '' : idLines(cursor)}data: ${JSON_WRITERS[form](value)}\n\n`;

@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { type AnyService, checkNames, type Duration, durationMs, type Service } from '../definition/mod.ts';
 import type { Authenticate } from './authentication.ts';
-import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
+import type { JsonForm } from './plain-json.ts';
 
 export interface GatewayOptions {
   /** The definition of the service. With it, the gateway serves `/openapi.json`, and refuses topics that are not declared. */
@@ -78,7 +78,7 @@ export function settingsOf(options: GatewayOptions) {
   if (!/^(\/[^/?#]+)*\/?$/.test(basePath)) {
     throw new AeronError('CONFIGURATION', `option basePath = '${basePath}' must be a path, such as '/api'`);
   }
-  if (!Object.hasOwn(JSON_WRITERS, json)) {
+  if (json !== 'tagged' && json !== 'plain') {
     throw new AeronError('CONFIGURATION', `option json = '${json}' must be 'tagged' or 'plain'`);
   }
   const limits = {

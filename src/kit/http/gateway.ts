@@ -5,10 +5,10 @@ import type { Incoming, Reply } from './exchange.ts';
 import { ExpectedUser } from './expected-user.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { type Client, callFor, GuardedService, MAX_NAME_LENGTH, type Method, type Pending } from './guarded-service.ts';
-import { openApi } from './open-api.ts';
-import type { JsonForm } from './plain-json.ts';
+import { documentOf } from './open-api.ts';
+import type { JsonForm, ReplyForm } from './plain-json.ts';
 import { bodyOf, deadlineOf, inputOf } from './request-input.ts';
-import { errorReply, jsonReply, NO_CONTENT, resultReply } from './responses.ts';
+import { errorReply, jsonReply, NO_CONTENT, resultReply, withOpenApiType } from './responses.ts';
 
 const READING = ['GET', 'HEAD'];
 const CALLING = ['POST'];
@@ -30,7 +30,7 @@ export class Gateway {
   async answer(request: Incoming): Promise<Reply> {
     const accept = request.header('accept') ?? '';
     const expected = ExpectedUser.of(accept);
-    const asked = /;\s*json="?(plain|tagged)\b/.exec(accept)?.[1] as JsonForm | undefined;
+    const asked = /;\s*json="?(plain|tagged|openapi)\b/.exec(accept)?.[1] as ReplyForm | undefined;
     const form = asked ?? this.service.settings.json;
     let reply: Reply;
     try {
@@ -38,12 +38,13 @@ export class Gateway {
     } catch (error) {
       reply = errorReply(error, form);
     }
+    reply = form === 'openapi' ? withOpenApiType(reply) : reply;
     reply = expected?.label(reply) ?? reply;
     return this.service.origins.share(request, request.method === 'HEAD' ? { ...reply, body: undefined } : reply);
   }
 
-  #route(request: Incoming, form: JsonForm, expected: ExpectedUser | undefined): Reply | Promise<Reply> {
-    const { service, basePath } = this.service.settings;
+  #route(request: Incoming, form: ReplyForm, expected: ExpectedUser | undefined): Reply | Promise<Reply> {
+    const { service, basePath, json } = this.service.settings;
     const [first = '', topic, ...rest] = this.#segmentsOf(request.url);
     // Load balancers probe under any host name. A POST still reaches a command of the same name.
     if ((first === 'healthz' || first === 'readyz') && topic === undefined && READING.includes(request.method)) {
@@ -59,8 +60,9 @@ export class Gateway {
         : (wrongMethod(request, READING) ?? this.#events.follow(request, topic, form, expected));
     }
     if (first === 'openapi.json' && topic === undefined && service !== undefined) {
-      this.#descriptions[form] ??= JSON.stringify(openApi(service, basePath, { json: form }));
-      return wrongMethod(request, READING) ?? jsonReply(200, this.#descriptions[form]);
+      const described = form === 'plain' ? form : 'tagged';
+      this.#descriptions[described] ??= JSON.stringify(documentOf(service, basePath, described, json));
+      return wrongMethod(request, READING) ?? jsonReply(200, this.#descriptions[described]);
     }
     const method = topic === undefined ? this.service.methodOf(first) : undefined;
     if (method === undefined) {

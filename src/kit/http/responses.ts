@@ -1,7 +1,7 @@
 import { CallError, Rejection } from '../definition/mod.ts';
 import { errorValue, UNAVAILABLE_CODES } from '../wire/mod.ts';
 import type { Reply } from './exchange.ts';
-import { JSON_WRITERS, type JsonForm } from './plain-json.ts';
+import { JSON_WRITERS, OPENAPI_TYPE, type ReplyForm } from './plain-json.ts';
 
 /** No cache may keep an answer, and no browser may take users' text in it for a page. */
 export const COMMON_HEADERS = { 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' } as const;
@@ -33,12 +33,19 @@ export function jsonReply(status: number, body: string): Reply {
   return { status, headers: HEADERS_BY_STATUS[status] ?? JSON_HEADERS, body };
 }
 
-export function resultReply(result: unknown, form: JsonForm): Reply {
+/** Gives a reply in JSON the media type under which the OpenAPI document describes it. */
+export function withOpenApiType(reply: Reply): Reply {
+  return reply.headers['Content-Type'] === JSON_HEADERS['Content-Type']
+    ? { ...reply, headers: { ...reply.headers, 'Content-Type': OPENAPI_TYPE } }
+    : reply;
+}
+
+export function resultReply(result: unknown, form: ReplyForm): Reply {
   return result === undefined ? NO_CONTENT : jsonReply(200, JSON_WRITERS[form](result));
 }
 
 /** @throws the error, unless it is a Rejection or a CallError */
-export function errorReply(error: unknown, form: JsonForm = 'tagged'): Reply {
+export function errorReply(error: unknown, form: ReplyForm = 'tagged'): Reply {
   if (Rejection.is(error)) {
     const { code, details } = error;
     return jsonReply(

@@ -58,7 +58,8 @@ export function isOrdinary(value: unknown, depth = 0): boolean {
         Object.keys(value).every((key) => key[0] !== '$' && isOrdinary(Reflect.get(value, key), depth + 1));
 }
 
-function tagged(value: unknown, path: string, depth: number): unknown {
+/** Converts plain data to a value that has only the types of JSON. */
+export function tagged(value: unknown, path: string, depth: number): unknown {
   const inner = (each: unknown, step: string | number) => tagged(each, `${path}.${step}`, depth + 1);
   switch (typeof value) {
     case 'string':

@@ -18,6 +18,6 @@ export {
   SOCKET_WINDOW,
   type Subscribe,
 } from './frames.ts';
-export { base64Of, escapedKey, fromJson, isOrdinary, toJson, tryFromJson, untagged } from './json.ts';
+export { base64Of, escapedKey, fromJson, isOrdinary, tagged, toJson, tryFromJson, untagged } from './json.ts';
 export { gatewayFailed, notApplied } from './not-applied.ts';
 export { ANY_USER, OTHER_USER_STATUS, UNKNOWN_USER, USER_HEADER } from './user-tags.ts';

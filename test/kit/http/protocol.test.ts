@@ -17,6 +17,7 @@ import { handler } from '../../../src/kit/http/handler.ts';
 import { nodeListener } from '../../../src/kit/http/node-listener.ts';
 import { openApi } from '../../../src/kit/http/open-api.ts';
 import { type HttpClientOptions, httpClient } from '../../../src/kit/remote/mod.ts';
+import { Contract } from './contract.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 const shop = defineService({
@@ -463,7 +464,7 @@ describe('the adapter for node:http', () => {
 describe('the OpenAPI document of a gateway', () => {
   const documentOf = () =>
     JSON.parse(JSON.stringify(openApi(shop), (key, value) => (key === 'description' ? undefined : value)));
-  const json = (schema: object) => ({ content: { 'application/json': { schema } } });
+  const json = (schema: object, type = 'application/json; json=openapi') => ({ content: { [type]: { schema } } });
   const schema = (name: string) => ({ $ref: `#/components/schemas/${name}` });
   const answer = (name: string) => ({ $ref: `#/components/responses/${name}` });
   const object = (properties: object, required = Object.keys(properties)) => ({ type: 'object', properties, required });
@@ -477,7 +478,10 @@ describe('the OpenAPI document of a gateway', () => {
         operationId: name,
         tags: [tag],
         parameters,
-        requestBody: json(schema(`${name}Input`)),
+        requestBody: {
+          ...json(schema(`${name}Input`), 'application/json'),
+          ...(name === 'find' && { required: true }),
+        },
         responses: {
           200: answer('Result'),
           204: answer('NoResult'),
@@ -510,27 +514,79 @@ describe('the OpenAPI document of a gateway', () => {
   });
 
   it('gives it the form of errors, and of the values that JSON does not have', () => {
+    const double = { type: 'number', format: 'double' };
+    const pair = { type: 'array', items: {}, minItems: 2, maxItems: 2 };
     const tagged = (properties: object) => ({ ...object(properties), additionalProperties: false });
     assert.deepEqual(documentOf().components, {
       schemas: {
         Rejection: object({ code: string, details: {} }, ['code']),
-        CallError: object({ code: string, message: string, outcome: { enum: ['not applied', 'unknown'] } }),
+        CallError: object(
+          {
+            code: string,
+            message: string,
+            outcome: { ...string, enum: ['not applied', 'unknown'] },
+            expiresAt: double,
+          },
+          ['code', 'message', 'outcome'],
+        ),
         buyInput: {},
         findInput: object({
-          $$id: tagged({ $bigint: { ...string, pattern: '^-?\\d+$' } }),
-          at: tagged({ $date: { ...string, format: 'date-time' } }),
-          tags: tagged({ $set: { type: 'array', uniqueItems: true } }),
-          counts: tagged({ $map: { type: 'array', items: { type: 'array', minItems: 2, maxItems: 2 } } }),
+          $$id: schema('TaggedBigInt'),
+          at: schema('TaggedDate'),
+          tags: tagged({ $set: { type: 'array', items: schema('findInput.3') } }),
+          counts: tagged({
+            $map: { type: 'array', items: { ...pair, prefixItems: [schema('findInput.1'), schema('findInput.2')] } },
+          }),
         }),
+        'findInput.1': string,
+        'findInput.2': double,
+        'findInput.3': string,
+        TaggedBigInt: tagged({ $bigint: { ...string, pattern: '^-?\\d+$' } }),
+        TaggedDate: tagged({ $date: { ...string, format: 'date-time' } }),
       },
       responses: {
         Result: json({}),
         NoResult: {},
         Rejected: json(schema('Rejection')),
         Invalid: json({ anyOf: [schema('Rejection'), schema('CallError')] }),
-        Unavailable: { ...json(schema('CallError')), headers: { 'Retry-After': { schema: { type: 'integer' } } } },
+        Unavailable: {
+          ...json(schema('CallError')),
+          headers: { 'Retry-After': { schema: { type: 'integer', format: 'int32' } } },
+        },
         Failed: json(schema('CallError')),
       },
+      securitySchemes: { bearer: { type: 'http', scheme: 'bearer' } },
     });
+  });
+
+  it('names a media type whose responses fit it, and leaves those of other clients alone', async () => {
+    const result = { none: undefined, zero: -0, large: 1e300, list: [undefined, Number.NaN], big: 5n, $number: '1' };
+    const answerTo = async (headers: object) => {
+      const response = await gatewayOf({ buy: () => result }).post(undefined, headers);
+      return [response.headers.get('content-type'), await response.text()];
+    };
+    assert.deepEqual(await answerTo({ accept: 'application/json; json=openapi' }), [
+      'application/json; json=openapi',
+      '{"zero":0,"large":1e+300,"list":[null,{"$number":"NaN"}],"big":{"$bigint":"5"},"$$number":"1"}',
+    ]);
+    for (const accept of ['*/*', 'application/json', 'application/json; json=tagged']) {
+      assert.deepEqual(await answerTo({ accept }), [
+        'application/json',
+        '{"none":{"$undefined":true},"zero":{"$number":"-0"},"large":{"$number":"1e+300"},' +
+          '"list":[{"$undefined":true},{"$number":"NaN"}],"big":{"$bigint":"5"},"$$number":"1"}',
+      ]);
+    }
+  });
+
+  it('asks for plain JSON if it describes that, and the gateway has another default', async () => {
+    const acceptOf = async (json: 'plain' | 'tagged') => {
+      const headers = { accept: 'application/json; json=plain' };
+      const response = await gatewayOf({}, { service: shop, json }).get('/openapi.json', { headers });
+      return new Contract(await response.json()).accept('/buy');
+    };
+    assert.deepEqual(
+      [await acceptOf('plain'), await acceptOf('tagged')],
+      ['application/json', 'application/json; json=plain'],
+    );
   });
 });
