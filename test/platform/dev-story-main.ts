@@ -34,7 +34,10 @@ await withDev(async (dev) => {
   await dev.line(/Members +(localhost:\d+,?){3} \(credentials.client\.key\)/);
   await assertDeposit(100);
 
-  writeFileSync(source, readFileSync(source, 'utf8').replace('checkAmount(amount);', '$& amount += 10n;'));
+  writeFileSync(
+    source,
+    readFileSync(source, 'utf8').replace('handle(state, { account, amount }) {', '$& amount += 10n;'),
+  );
   await dev.line(/Deployed release/);
   await assertDeposit(210);
 

@@ -99,7 +99,7 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
       const before = requests;
       const buying = Array.from({ length: ORDERS / 2 }, async (_, index) => {
         const seat = `${row}${index + 1}`;
-        await tickets.hold(seat, { user: { id: seat } });
+        await tickets.hold({ seat }, { user: { id: seat } });
         await tickets.buy({ card: index % 10 === 0 ? 'declined' : 'visa' }, { user: { id: seat } });
       });
       await until('payments are in progress', () => requests > before + 250);

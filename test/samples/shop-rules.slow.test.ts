@@ -17,6 +17,13 @@ describe('The login of the shop', () => {
     assert.equal(userOf(ada.slice(0, -1)), undefined);
   });
 
+  it('accepts the value of such a cookie as a bearer token', async () => {
+    const token = (await cookieOf('ada')).replace('session=', '');
+    const bearerOf = (text: string) =>
+      authenticate(new Request('http://localhost/', { headers: { Authorization: `Bearer ${text}` } }))?.id;
+    assert.deepEqual([bearerOf(token), bearerOf(`e${token}`)], ['ada', undefined]);
+  });
+
   it('refuses malformed and long requests, and those of other sites', async () => {
     assert.equal((await logIn('{'))?.status, 400);
     assert.equal((await logIn(' '.repeat(2000), { 'Content-Length': '2000' }))?.status, 413);

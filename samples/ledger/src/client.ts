@@ -8,7 +8,7 @@ await using bank = await connect<typeof ledger>({ members, service: 'ledger', cr
 bank.on('connected', ({ leaderMemberId }) => console.log(`member ${leaderMemberId} leads`));
 bank.on('disconnected', ({ leaderMemberId }) => console.log(`member ${leaderMemberId} is lost`));
 
-const before = await bank.balance('bob');
+const before = await bank.balance({ account: 'bob' });
 let transfers = 0;
 const progress = setInterval(() => console.log(`${transfers} transfers`), 1000);
 for (const end = Date.now() + 1000 * seconds; Date.now() < end;) {
@@ -17,5 +17,5 @@ for (const end = Date.now() + 1000 * seconds; Date.now() < end;) {
   transfers += 100;
 }
 clearInterval(progress);
-const received = (await bank.balance('bob')) - before;
+const received = (await bank.balance({ account: 'bob' })) - before;
 console.log(`${transfers} transfers of 1, and bob has ${received} more`);

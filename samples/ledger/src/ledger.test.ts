@@ -8,21 +8,21 @@ describe('The ledger', () => {
     const bank = mockCluster(ledger);
     assert.deepEqual(bank.deposit({ account: 'ada', amount: 5n }), { balance: 5n });
     bank.transfer({ from: 'ada', to: 'bob', amount: 2n });
-    assert.deepEqual([bank.balance('ada'), bank.balance('bob')], [3n, 2n]);
+    assert.deepEqual([bank.balance({ account: 'ada' }), bank.balance({ account: 'bob' })], [3n, 2n]);
     assert.deepEqual(bank.published('transfers'), [{ from: 'ada', to: 'bob', amount: 2n }]);
   });
 
   it('rejects a transfer of more than there is', () => {
     const bank = mockCluster(ledger);
     assert.throws(() => bank.transfer({ from: 'ada', to: 'bob', amount: 1n }), { code: 'INSUFFICIENT_FUNDS' });
-    assert.equal(bank.balance('bob'), 0n);
+    assert.equal(bank.balance({ account: 'bob' }), 0n);
   });
 
   it('rejects an amount that is not a bigint above zero', () => {
     const bank = mockCluster(ledger);
     for (const amount of [-5n, 0n, 5, '5'] as bigint[]) {
-      assert.throws(() => bank.deposit({ account: 'ada', amount }), { code: 'INVALID_AMOUNT' });
-      assert.throws(() => bank.transfer({ from: 'ada', to: 'bob', amount }), { code: 'INVALID_AMOUNT' });
+      assert.throws(() => bank.deposit({ account: 'ada', amount }), { code: 'INVALID_INPUT' });
+      assert.throws(() => bank.transfer({ from: 'ada', to: 'bob', amount }), { code: 'INVALID_INPUT' });
     }
   });
 

@@ -1,11 +1,11 @@
 import { defineService, Rejection, topic } from 'aeron-ts/kit';
 import * as z from 'zod';
 
-export interface Transfer {
-  from: string;
-  to: string;
-  amount: bigint;
-}
+/** Types are gone when the program runs, and a client may send anything, so each call has a validator. */
+const account = z.string();
+const amount = z.bigint().positive();
+const transfer = z.object({ from: account, to: account, amount });
+export type Transfer = z.infer<typeof transfer>;
 
 /** A deploy is refused if the stored data does not match. */
 const stateSchema = z.object({ accounts: z.map(z.string(), z.bigint()) });
@@ -16,36 +16,36 @@ export const ledger = defineService({
   stateSchema,
   state: (): z.infer<typeof stateSchema> => ({ accounts: new Map() }),
   commands: {
-    deposit(state, { account, amount }: { account: string; amount: bigint }) {
-      checkAccounts(account);
-      checkAmount(amount);
-      const balance = (state.accounts.get(account) ?? 0n) + amount;
-      state.accounts.set(account, balance);
-      return { balance };
+    deposit: {
+      input: z.object({ account, amount }),
+      output: z.object({ balance: z.bigint() }),
+      handle(state, { account, amount }) {
+        const balance = (state.accounts.get(account) ?? 0n) + amount;
+        state.accounts.set(account, balance);
+        return { balance };
+      },
     },
-    transfer(state, { from, to, amount }: Transfer, ctx) {
-      checkAccounts(from, to);
-      checkAmount(amount);
-      const balance = state.accounts.get(from) ?? 0n;
-      if (balance < amount) throw new Rejection('INSUFFICIENT_FUNDS', { balance });
-      state.accounts.set(from, balance - amount);
-      state.accounts.set(to, (state.accounts.get(to) ?? 0n) + amount);
-      ctx.publish('transfers', { from, to, amount });
+    transfer: {
+      input: transfer,
+      output: z.void(),
+      rejections: { INSUFFICIENT_FUNDS: z.object({ balance: z.bigint() }) },
+      handle(state, { from, to, amount }, ctx) {
+        const balance = state.accounts.get(from) ?? 0n;
+        if (balance < amount) throw new Rejection('INSUFFICIENT_FUNDS', { balance });
+        state.accounts.set(from, balance - amount);
+        state.accounts.set(to, (state.accounts.get(to) ?? 0n) + amount);
+        ctx.publish('transfers', { from, to, amount });
+      },
     },
   },
   queries: {
-    balance: (state, account: string) => state.accounts.get(account) ?? 0n,
+    balance: {
+      input: z.object({ account }),
+      output: z.bigint(),
+      handle: (state, { account }) => state.accounts.get(account) ?? 0n,
+    },
   },
   topics: { transfers: topic<Transfer>() },
   // A migration that loses data is refused unless it is listed here, as in { 1: ['accounts[]'] }.
   drops: {},
 });
-
-/** Types are gone when the program runs, and a client may send anything. */
-function checkAmount(amount: unknown): void {
-  if (typeof amount !== 'bigint' || amount <= 0n) throw new Rejection('INVALID_AMOUNT', 'must be a bigint above 0');
-}
-
-function checkAccounts(...names: unknown[]): void {
-  if (names.some((name) => typeof name !== 'string')) throw new Rejection('INVALID_ACCOUNT', 'must be a string');
-}

@@ -11,10 +11,12 @@ const provider = new Provider(Number(process.env['TROUBLE'] ?? 0));
 process.env['SESSION_SECRET'] ||= randomBytes(32).toString('hex');
 const secret = process.env['SESSION_SECRET'];
 
-/** Returns the user of a request, who becomes `ctx.user`. */
-export function authenticate(request: Request): { id: string; expiresAt: number } | undefined {
+/** Returns the user of a request, who becomes `ctx.user`. Programs may send the value of the cookie as a bearer token. */
+export function authenticate({ headers }: Request): { id: string; expiresAt: number } | undefined {
   const [, payload, signature] =
-    /(?:^|; )session=([\w-]+)\.([\w-]{43})/.exec(request.headers.get('Cookie') ?? '') ?? [];
+    /^Bearer ([\w-]+)\.([\w-]{43})$/i.exec(headers.get('Authorization') ?? '') ??
+    /(?:^|; )session=([\w-]+)\.([\w-]{43})/.exec(headers.get('Cookie') ?? '') ??
+    [];
   if (!payload || !signature || !timingSafeEqual(Buffer.from(signature), Buffer.from(sign(payload)))) return undefined;
   const session = JSON.parse(Buffer.from(payload, 'base64url').toString());
   return session.expiresAt > Date.now() ? session : undefined;

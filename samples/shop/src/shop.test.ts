@@ -16,21 +16,21 @@ const effects: EffectsOf<typeof shop> = {
 describe('The shop', () => {
   it('holds a seat for one user, for two minutes', () => {
     const tickets = mockCluster(shop);
-    assert.throws(() => tickets.hold('A1', { user: null }), { code: 'UNAUTHENTICATED' });
-    tickets.hold('A1', ada);
-    assert.throws(() => tickets.hold('A1', bob), { code: 'SEAT_TAKEN' });
-    assert.throws(() => tickets.release('A1', bob), { code: 'NOT_HELD' });
+    assert.throws(() => tickets.hold({ seat: 'A1' }, { user: null }), { code: 'UNAUTHENTICATED' });
+    tickets.hold({ seat: 'A1' }, ada);
+    assert.throws(() => tickets.hold({ seat: 'A1' }, bob), { code: 'SEAT_TAKEN' });
+    assert.throws(() => tickets.release({ seat: 'A1' }, bob), { code: 'NOT_HELD' });
     tickets.advance('2m');
-    tickets.hold('A1', bob);
+    tickets.hold({ seat: 'A1' }, bob);
     assert.deepEqual(tickets.myHolds(undefined, ada), []);
   });
 
   it('keeps seats until their payment has an outcome', async () => {
     const tickets = mockCluster(shop, { effects });
     const statuses = () => ['A1', 'A2'].map((seat) => tickets.state.seats.get(seat)?.status);
-    tickets.hold('A1', ada);
+    tickets.hold({ seat: 'A1' }, ada);
     tickets.buy({ card: 'visa' }, ada);
-    tickets.hold('A2', bob);
+    tickets.hold({ seat: 'A2' }, bob);
     tickets.buy({ card: 'declined' }, bob);
     tickets.advance('1h');
     assert.deepEqual(statuses(), ['held', 'held']);
@@ -42,7 +42,7 @@ describe('The shop', () => {
     const tickets = mockCluster(shop);
     for (let number = 1; number <= 8; number++) {
       const buyer = number === 4 ? bob : ada;
-      tickets.hold(`A${number}`, buyer);
+      tickets.hold({ seat: `A${number}` }, buyer);
       tickets.buy({ card: 'visa' }, buyer);
     }
     const first = tickets.myOrders({}, ada);
@@ -61,7 +61,7 @@ describe('The shop', () => {
       effects,
       async workload(tickets, draw) {
         const buyer = draw.pick([ada, bob]);
-        await tickets.hold(`A${draw.between(1, 5)}`, buyer);
+        await tickets.hold({ seat: `A${draw.between(1, 5)}` }, buyer);
         await tickets.buy({ card: draw.pick(['visa', 'declined']) }, buyer);
       },
       invariant({ orders }) {

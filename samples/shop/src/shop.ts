@@ -45,7 +45,7 @@ const initialState = () => ({
 });
 type State = ReturnType<typeof initialState>;
 
-const seatId = z.string().max(10);
+const seatInput = z.object({ seat: z.string().max(10) });
 const pageInput = z.object({ after: z.string().nullish() }).default({});
 
 export const shop = defineService({
@@ -74,8 +74,9 @@ export const shop = defineService({
   commands: {
     hold: {
       access: 'user',
-      input: seatId,
-      handle(state, id, ctx) {
+      input: seatInput,
+      output: z.void(),
+      handle(state, { seat: id }, ctx) {
         const seat = state.seats.get(id);
         if (seat === undefined) throw new Rejection('NO_SUCH_SEAT');
         if (seat.status !== 'free') throw new Rejection('SEAT_TAKEN');
@@ -88,8 +89,9 @@ export const shop = defineService({
     },
     release: {
       access: 'user',
-      input: seatId,
-      handle(state, id, ctx) {
+      input: seatInput,
+      output: z.void(),
+      handle(state, { seat: id }, ctx) {
         if (state.holds.get(id)?.user !== ctx.user.id) throw new Rejection('NOT_HELD');
         ctx.cancel(id);
         free(state, id);
@@ -99,6 +101,7 @@ export const shop = defineService({
     buy: {
       access: 'user',
       input: z.object({ card: z.string().min(1).max(100) }),
+      output: orderSchema,
       handle(state, { card }, ctx): Order {
         const seats = state.holds.byUser.range({ prefix: [ctx.user.id] }).map(({ seat }) => seat);
         if (seats.length === 0) throw new Rejection('NOT_HELD');
@@ -118,6 +121,7 @@ export const shop = defineService({
     addRow: {
       access: 'operator',
       input: z.object({ row: z.string().regex(/^[A-Z]{1,2}$/), seats: z.int().min(1), price: z.int().min(0).max(1e7) }),
+      output: z.void(),
       handle(state, { row, seats, price }) {
         if (state.seats.has(`${row}1`)) throw new Rejection('ROW_EXISTS');
         if (state.seats.size + seats > MAX_SEATS) throw new Rejection('TOO_MANY_SEATS', { max: MAX_SEATS });
@@ -135,15 +139,23 @@ export const shop = defineService({
     },
   },
   queries: {
-    seats: { access: 'anyone', handle: (state) => [...state.seats.values()] },
+    seats: {
+      access: 'anyone',
+      input: z.void(),
+      output: z.array(seatSchema),
+      handle: (state) => [...state.seats.values()],
+    },
     myHolds: {
       access: 'user',
-      handle: (state, _input: undefined, ctx) => state.holds.byUser.range({ prefix: [ctx.user.id] }),
+      input: z.void(),
+      output: z.array(holdSchema),
+      handle: (state, _input, ctx) => state.holds.byUser.range({ prefix: [ctx.user.id] }),
     },
     /** The orders of the user, newest first. */
     myOrders: {
       access: 'user',
       input: pageInput,
+      output: z.object({ rows: z.array(orderSchema), next: z.string().nullable() }),
       handle: (state, { after }, ctx) =>
         state.orders.byUser.page({ prefix: [ctx.user.id], reverse: true, after, limit: 5 }),
     },

@@ -130,7 +130,7 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
   it('is one trace, although the leader dies between the purchase and its effect', async () => {
     const traceId = '1'.repeat(32);
     const leader = await findLeader();
-    await post('/api/hold', 'A1');
+    await post('/api/hold', { seat: 'A1' });
     assert.equal((await post('/api/buy', { card: 'ok' }, traceId)).status, 200);
     const [, callId] = /'buy' (\S+): ordered trace_id=1{32}$/.exec(await running[leader]!.line(/ordered/))!;
     await running[leader]!.kill();
@@ -150,7 +150,7 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
 
   it('is one trace if the leader dies during the call', async () => {
     const traceId = '2'.repeat(32);
-    await post('/api/hold', 'A2');
+    await post('/api/hold', { seat: 'A2' });
     await until('the restarted member', () =>
       running.slice(0, 3).every(({ output }) => output.includes('has started')),
     );
@@ -164,8 +164,8 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
 
   it('has no span if the caller has not sampled it, and none from a replay', async () => {
     const [unsampled, rejected] = ['3'.repeat(32), '4'.repeat(32)];
-    await post('/api/hold', 'A3', unsampled, '00');
-    await post('/api/hold', 'A3', rejected);
+    await post('/api/hold', { seat: 'A3' }, unsampled, '00');
+    await post('/api/hold', { seat: 'A3' }, rejected);
     const span = await until('the rejected call', () => spanOf(rejected, 'shop/hold'));
     assert.equal(span.attributes.find(({ key }) => key === 'aeron.rejection')!.value.stringValue, 'SEAT_TAKEN');
     assert.deepEqual(

@@ -33,8 +33,11 @@ export const DISASTER: Scenario = {
     await test.test('starts', () => deployment.up());
     const site = await openSite(world);
     assert.match((await site.request('/')).body, /main\.js/);
-    await eventually(async () => assert.equal((await site.request('/api/seats', 'null')).status, 200));
-    assert.equal((await site.request('/api/seats', 'null', { Origin: 'https://other.example' })).status, 403);
+    await eventually(async () => assert.equal((await site.request('/api/seats', '{"$undefined":true}')).status, 200));
+    assert.equal(
+      (await site.request('/api/seats', '{"$undefined":true}', { Origin: 'https://other.example' })).status,
+      403,
+    );
     const { MEMBERS } = world.service('member').sandbox.variables!;
     await deployment.onLaptop(
       `aeron call addRow '{"row":"X","seats":1400,"price":100}' --members ${MEMBERS} --credentials credentials/operator.key`,
@@ -44,7 +47,7 @@ export const DISASTER: Scenario = {
     const confirmed: { order: Order; atMs: number }[] = [];
     let [seat, lostAtMs] = [0, 0];
     const buy = async (customer: Customer) => {
-      await customer.hold(`X${++seat}`);
+      await customer.hold({ seat: `X${++seat}` });
       return customer.buy({ card: 'visa' });
     };
     const keepBuying = async (customer: Customer) => {

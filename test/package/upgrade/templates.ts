@@ -35,6 +35,11 @@ export interface Template {
 /** The seats of the shop that cost 6500. */
 const SEATS = [...'ABC'].flatMap((row) => Array.from({ length: 12 }, (_, index) => `${row}${index + 1}`));
 
+/** The released templates take a bare string where the current ones, whose types these clients have, take an object. */
+function earlierInput(text: string): never {
+  return text as never;
+}
+
 export const TEMPLATES = {
   ledger: {
     module: 'build/ledger.js',
@@ -50,7 +55,7 @@ export const TEMPLATES = {
             balance += isDeployed ? 1001n : 1n;
             assert.deepEqual(await bank.deposit({ account: 'ada', amount: 1n }), { balance });
           },
-          verify: async () => assert.equal(await bank.balance('ada'), balance),
+          verify: async () => assert.equal(await bank.balance(earlierInput('ada')), balance),
           close: () => bank.close(),
         };
       };
@@ -94,7 +99,7 @@ export const TEMPLATES = {
             if (seat === SEATS[0]) {
               await allDeclined();
             }
-            await gateway.hold(seat, { user });
+            await gateway.hold(earlierInput(seat), { user });
             const order = await gateway.buy({ card: 'declined' }, { user });
             assert.deepEqual([order.seats, order.amount], [[seat], isDeployed ? 6550 : 6500]);
             orders.push({ ...order, status: 'declined' });

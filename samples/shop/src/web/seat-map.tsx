@@ -19,7 +19,7 @@ export function SeatMap({ seats, mine }: { seats: Seat[] | undefined; mine: stri
         aria-label={`Seat ${id}`}
         aria-pressed={isMine}
         disabled={mine === undefined || (!isMine && status !== 'free')}
-        onClick={() => (isMine ? release : hold).run(id)}
+        onClick={() => (isMine ? release : hold).run({ seat: id })}
       >
         {number}
       </button>
