@@ -76,7 +76,6 @@ export function sbeClassPath(): string {
  * @throws Error when a tool is missing, or a download or the compilation fails
  */
 export function prepareJava(): void {
-  mkdirSync(CACHE, { recursive: true });
   const versions = Object.values(AERON_VERSIONS);
   fetchJars([
     ...versions
@@ -117,13 +116,17 @@ function classesOf(version: AeronVersion): string {
   return join(CACHE, `classes-${version}`);
 }
 
-/** Downloads all missing jars at once, since Maven takes seconds to start. */
-function fetchJars(artifacts: readonly (readonly [group: string, name: string, version: string])[]): void {
-  const missing = artifacts.filter(([, name, version]) => !existsSync(join(CACHE, `${name}-${version}.jar`)));
+export type Artifact = readonly [group: string, name: string, version: string];
+
+/** Returns the paths of jars. Downloads all missing ones at once, since Maven takes seconds to start. */
+export function fetchJars(artifacts: readonly Artifact[]): string[] {
+  const paths = artifacts.map(([, name, version]) => join(CACHE, `${name}-${version}.jar`));
+  const missing = artifacts.filter((_, index) => !existsSync(paths[index]!));
   if (missing.length === 0) {
-    return;
+    return paths;
   }
-  need('mvn', ['-version'], 'Maven, to download the jars of Aeron');
+  need('mvn', ['-version'], 'Maven, to download jars');
+  mkdirSync(CACHE, { recursive: true });
   const items = missing.map(
     ([group, name, version]) =>
       `<artifactItem><groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version></artifactItem>`,
@@ -143,6 +146,7 @@ function fetchJars(artifacts: readonly (readonly [group: string, name: string, v
     const names = missing.map((artifact) => artifact.join(':')).join(', ');
     throw new Error(`interop needs ${names}, which Maven could not download:\n${copied.stdout}`);
   }
+  return paths;
 }
 
 function compile(folders: readonly string[], jar: string, target: string): void {

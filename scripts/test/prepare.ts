@@ -1,3 +1,4 @@
+import { openApiGenerator, pythonGenerator, skipWithout } from '../client-generators.ts';
 import { EARLIER_RELEASES, earlierRelease } from '../earlier-release.ts';
 import { prepareJava } from '../java.ts';
 import { nodeOf } from '../node-version.ts';
@@ -11,6 +12,13 @@ export function prepare(groups: readonly Group[]): void {
     if (node !== undefined) {
       nodeOf(node);
     }
+  }
+  if (names.includes('kit/http/clients/python.slow') && !skipWithout('python')) {
+    pythonGenerator();
+  }
+  // Before `prepareJava` chooses a JDK that may not trust the certificates of this machine.
+  if (names.some((name) => /^kit\/http\/clients\/(go|java)\./.test(name)) && !skipWithout('java')) {
+    openApiGenerator();
   }
   if (names.some((name) => suiteOf(name) === 'interop')) {
     prepareJava();
