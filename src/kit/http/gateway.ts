@@ -79,11 +79,11 @@ export class Gateway {
         (pending) => this.#call(request, first, method, pending, expected, statedMs !== undefined),
         statedMs,
       );
+    const answer = (): Promise<Reply> =>
+      call().then((result) => (result instanceof ExpectedUser ? result.refusal : resultReply(result, form)));
     return (
       wrongMethod(request, CALLING) ??
-      (isTracing() ? traceRequest(`${basePath}/${first}`, (name) => request.header(name), call) : call()).then(
-        (result) => (result instanceof ExpectedUser ? result.refusal : resultReply(result, form)),
-      )
+      (isTracing() ? traceRequest(`${basePath}/${first}`, request, answer, errorReply) : answer())
     );
   }
 

@@ -61,6 +61,11 @@ export class NodeIncoming implements Incoming {
     request.on('close', () => request.aborted && this.#abort());
   }
 
+  /** For traces. `url` always has the scheme http. */
+  get isEncrypted(): boolean {
+    return Object(this.#request).socket?.encrypted === true;
+  }
+
   header(name: string): string | null {
     return this.#request.headers[name]?.toString() ?? null;
   }

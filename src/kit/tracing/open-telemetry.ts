@@ -8,7 +8,7 @@ const STATUS_ERROR = 2;
 
 export const SpanKind = { INTERNAL: 0, SERVER: 1, CLIENT: 2, CONSUMER: 4 } as const;
 
-type Attributes = Record<string, string | number | undefined>;
+export type Attributes = Record<string, string | number | undefined>;
 
 /** A span of any process. */
 export interface Parent {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -14,18 +14,9 @@ import { removeDriversOf } from '../../killed-members.ts';
 import { ownPorts } from '../../ports.ts';
 import { until } from '../../robustness/place.ts';
 
-/** As in docs/build/debugging.md, but it exports sooner. */
-const TRACING = `import { context, propagation, trace } from '@opentelemetry/api';
-import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
-import { W3CTraceContextPropagator } from '@opentelemetry/core';
-import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
-import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
-
-const provider = new TracerProvider({ spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter(), scheduledDelayMillis: 100 })] });
-context.setGlobalContextManager(new AsyncLocalStorageContextManager());
-propagation.setGlobalPropagator(new W3CTraceContextPropagator());
-trace.setGlobalTracerProvider(provider);
-process.once('beforeExit', () => provider.shutdown());`;
+const GUIDE = readFileSync(join(ROOT, 'docs/build/debugging.md'), 'utf8');
+/** That of the guide, but it exports sooner. */
+const TRACING = /^\/\/ tracing\.js$[^`]+/m.exec(GUIDE)![0].replace('exporter:', 'scheduledDelayMillis: 100, exporter:');
 
 const PURCHASE = `POST /api/buy
   shop/buy
@@ -53,11 +44,15 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
   const members = [0, 10, 20].map((step) => `localhost:${ownPorts() + step}`);
   const origin = `http://127.0.0.1:${ownPorts() + 100}`;
   const spans: OtlpSpan[] = [];
+  const serviceNames = new Set<string | undefined>();
   const receiver = createServer(async (request, response) => {
     const { resourceSpans } = (await json(request)) as {
-      resourceSpans: Array<{ scopeSpans: Array<{ spans: OtlpSpan[] }> }>;
+      resourceSpans: Array<{ resource: Pick<OtlpSpan, 'attributes'>; scopeSpans: Array<{ spans: OtlpSpan[] }> }>;
     };
     spans.push(...resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans)));
+    for (const { resource } of resourceSpans) {
+      serviceNames.add(resource.attributes.find(({ key }) => key === 'service.name')?.value.stringValue);
+    }
     response.end();
   });
   const running: Child[] = [];
@@ -137,6 +132,7 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
     running[leader] = start('build/server.js', `${leader}`);
     running.push(start('--import', './tracing.js', 'build/worker.js'));
     await assertPurchase(traceId);
+    assert.deepEqual([...serviceNames], ['shop']);
     const call = spanOf(traceId, 'shop/buy');
     assert.equal(call.attributes.find(({ key }) => key === 'aeron.call')!.value.stringValue, callId);
     const phases = ['queue', 'replicate', 'run buy'].map(
