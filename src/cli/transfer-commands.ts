@@ -54,7 +54,7 @@ export const TRANSFER_COMMANDS: readonly Command[] = [
       yes: toggle('with --replace: does not ask'),
       again: toggle('starts at the first row, even if the file was imported before'),
     },
-    summary: 'inserts or replaces the rows of a CSV or JSON Lines file in a table',
+    summary: 'inserts or replaces the rows of a CSV or JSON file in a table',
     example: 'import orders orders.csv --target production',
     details: `Requires a secured cluster and an operator's credential. If it stops, run it again to resume. ${SEE}`,
     interrupted: 'Interrupted.',

@@ -179,7 +179,7 @@ async function openFile(path: string): Promise<FileHandle> {
   }
   await using pipe = file;
   if (stats.isDirectory()) {
-    throw unreadable('it is a directory; name a CSV or JSON Lines file');
+    throw unreadable('it is a directory; name a CSV or JSON file');
   }
   // The copy loses its name before it is filled, so that a killed import leaves no rows behind.
   const name = join(tmpdir(), `aeron-rows-${randomUUID()}`);

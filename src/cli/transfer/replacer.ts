@@ -4,7 +4,7 @@ import type { RowPreview } from '../../kit/host/mod.ts';
 import { UsageError } from '../arguments.ts';
 import { type ImportOptions, ImportSession } from './import-session.ts';
 import { rowsText } from './progress.ts';
-import { type FileRow, LineError } from './text-file.ts';
+import { type FileRow, LineError, type LineName } from './text-file.ts';
 
 interface Step {
   readonly stamp: string;
@@ -20,7 +20,7 @@ export class Replacer {
   replaced: number = 0;
   readonly #options: ImportOptions;
   /** By line. Rows without a difference have none. */
-  readonly #steps = new Map<number, Step>();
+  readonly #steps = new Map<LineName, Step>();
   #session!: ImportSession;
 
   constructor(options: ImportOptions) {
@@ -34,7 +34,7 @@ export class Replacer {
   async compare(print: (line: string) => void): Promise<boolean> {
     const session = await ImportSession.open(this.#options);
     this.#session = session;
-    const linesByKey = new Map<string, number>();
+    const linesByKey = new Map<string, LineName>();
     const rowsByField = new Map<string, number>();
     let [added, equal] = [0, 0];
     const onRow = ({ line }: FileRow, { key, stamp, changes, changeCount = 0 }: RowPreview): void => {

@@ -4,18 +4,21 @@ import { UsageError } from '../arguments.ts';
 
 /** The maximum characters of a row. It bounds the memory for a file without line breaks, or with an unclosed quote. */
 export const MAX_ROW_TEXT = 2 ** 21;
-export const LINE_BREAK = /\r\n|\r|\n/g;
+const LINE_BREAK = /\r\n|\r|\n/g;
+
+/** Identifies a row after the word "line". One that shares its line with an earlier row also has its number in the file. */
+export type LineName = number | `${number}, object ${number}`;
 
 /** A row of a file, with the line on which it begins. */
 export interface FileRow {
-  readonly line: number;
+  readonly line: LineName;
   readonly cells: Cells;
   /** Whether it only repeats or underlines the header. */
   readonly isDecoration?: boolean;
 }
 
 export class LineError extends UsageError {
-  constructor(line: number, problem: string) {
+  constructor(line: LineName, problem: string) {
     super(printable(`line ${line}: ${problem}`));
   }
 }
@@ -25,7 +28,7 @@ export function countLineBreaks(text: string): number {
 }
 
 /**
- * Decodes UTF-8 or UTF-16, and yields pieces that consist of whole lines.
+ * Decodes UTF-8 or UTF-16, and yields pieces. Those of CSV consist of whole lines.
  * @throws LineError
  */
 export async function* textOf(
@@ -46,7 +49,9 @@ export async function* textOf(
     decode ??= decoderFor(chunk, notText);
     const text = rest + decode(chunk);
     // A final \r may be the first half of \r\n.
-    const end = 1 + Math.max(text.lastIndexOf('\n'), text.slice(0, -1).lastIndexOf('\r'));
+    const end = traits.isJson
+      ? text.length - Number(text.endsWith('\r'))
+      : 1 + Math.max(text.lastIndexOf('\n'), text.slice(0, -1).lastIndexOf('\r'));
     const lines = text.slice(0, end);
     rest = text.slice(end);
     line += countLineBreaks(lines);

@@ -5,11 +5,13 @@ import { ColumnNumbers } from './column-numbers.ts';
 import type { Conventions, Outcome } from './conventions.ts';
 import { isDateNumber } from './date-numbers.ts';
 import { dateSpellingOf } from './dates.ts';
+import type { Json } from './json-value.ts';
+import { MongoValue } from './mongo-values.ts';
 import { quoted } from './names.ts';
-import { type Json, type PostgresArray, parseJson, parsePostgresArray } from './nested-text.ts';
+import { type PostgresArray, parseJson, parsePostgresArray } from './nested-text.ts';
 import { numbersOf } from './numbers.ts';
 
-/** A cell of CSV, or the value of a field in JSON Lines. */
+/** A cell of CSV, or the value of a field in JSON. */
 export type Cell = { readonly text: string; readonly isQuoted?: boolean } | { readonly json: Json };
 
 /** Readings that a column offers only after the schema has refused the others. */
@@ -260,6 +262,20 @@ export class Column {
     }
     if (json === null || typeof json === 'boolean') {
       return json === null && isWide && isField ? [null, undefined] : json;
+    }
+    if (json instanceof MongoValue) {
+      const { isKey, isTyped } = this.#conventions;
+      if (isKey) {
+        return this.#ofJson(json.value, isField);
+      }
+      if (!isTyped) {
+        this.#note(
+          'has values of MongoDB, such as $oid or $numberLong. Without a Standard Schema, they may stay objects.',
+        );
+      }
+      if (isWide) {
+        return [Object.fromEntries(json), ...[this.#ofJson(json.value, isField)].flat()];
+      }
     }
     if (Array.isArray(json) || json instanceof Map) {
       const parts = this.#ofParts(json) as object;

@@ -39,6 +39,8 @@ export interface Conventions {
   readonly hidden?: readonly string[];
   /** Whether values of this column may be rounded, and empty cells get defaults. */
   readonly converts?: boolean;
+  /** Whether this column belongs to the primary key, which cannot be an object. */
+  readonly isKey?: boolean;
   /** What the operator says about the dates of this column. */
   readonly dateForm?: DateForm | undefined;
 }

@@ -92,7 +92,7 @@ export class Conversion {
   }
 
   /** Must see every row before `settle`. */
-  survey(cells: Cells, line: number): void {
+  survey(cells: Cells, line: number | string): void {
     for (const { name, column, cell } of this.#entriesOf(cells)) {
       if ('text' in cell) {
         this.#nullMarker.survey(name, cell.text, cell.isQuoted === true, line, cells);
@@ -361,7 +361,8 @@ export class Conversion {
       const converts = key === name && this.convert.includes(field);
       const { dates } = this.#options;
       const dateForm = key === name ? (dates?.get(name) ?? dates?.get(field)) : undefined;
-      column = new Column(key, Object.assign(Object.create(this.#conventions), { converts, dateForm }));
+      const isKey = key === name && this.#table.key.includes(field);
+      column = new Column(key, Object.assign(Object.create(this.#conventions), { converts, dateForm, isKey }));
       this.#columns.set(key, column);
       if (field !== name && this.#traits.isJson) {
         this.#notes.add(`Column '${name}' fills the field '${field}'.`);

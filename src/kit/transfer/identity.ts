@@ -1,6 +1,6 @@
 import { unescaped, valuesOf } from './cells.ts';
 import type { Cell } from './column.ts';
-import type { Json } from './nested-text.ts';
+import type { Json } from './json-value.ts';
 
 /**
  * Returns the value by which a later run recognizes a cell, or undefined for an empty one. It does not depend on options, because

@@ -1,12 +1,7 @@
 import { fromJson } from '../wire/mod.ts';
 import { dateSpellingOf } from './dates.ts';
-
-/** JSON as it is written. `JSON.parse` would round numbers, and drop all but the last of equal keys. */
-export type Json = string | boolean | null | JsonNumber | { readonly tagged: unknown } | Json[] | Map<string, Json>;
-
-interface JsonNumber {
-  readonly digits: string;
-}
+import type { Json } from './json-value.ts';
+import { mongoValueOf } from './mongo-values.ts';
 
 /** The text of the elements of an array. Null is NULL. */
 export type PostgresArray = Array<string | null | PostgresArray>;
@@ -18,9 +13,10 @@ const ARRAY_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^{},"\\]+|./gs;
 
 /**
  * Reads JSON with the tags of the gateway. Other keys that begin with one `$`, such as `$ref`, are ordinary ones.
+ * @param readsMongo whether it also reads the tags of MongoDB. In a cell of CSV, they are ordinary keys or text.
  * @throws SyntaxError; CallError INVALID_JSON
  */
-export function parseJson(text: string): Json {
+export function parseJson(text: string, readsMongo: boolean = false): Json {
   JSON.parse(text);
   const tokens = new RegExp(JSON_TOKEN);
   const next = (): string => tokens.exec(text)![0];
@@ -41,14 +37,20 @@ export function parseJson(text: string): Json {
     const start = tokens.lastIndex - 1;
     const fields = new Map<string, Json>();
     let isTagged = false;
+    let key = '';
     for (let each = next(); each !== '}'; each = next()) {
-      const key: string = JSON.parse(each);
+      key = JSON.parse(each);
       const name = key.replace(/^\$\$/, '$');
       if (fields.has(name)) {
         throw new SyntaxError(`an object has the key ${each} twice; remove one`);
       }
       isTagged ||= TAG.test(key);
       fields.set(name, read(next(), depth + 1));
+    }
+    const isOneTag = readsMongo && fields.size === 1 && fields.has(key);
+    const ofMongo = isOneTag ? mongoValueOf(key, fields.get(key)!) : undefined;
+    if (ofMongo !== undefined) {
+      return ofMongo;
     }
     if (!isTagged) {
       return fields;

@@ -11,7 +11,7 @@ export type Trial<Row> = (row: Row, column: string, value: unknown) => Promise<V
 interface Sighting<Row> {
   readonly column: string;
   readonly word: string;
-  readonly line: number;
+  readonly line: number | string;
   readonly row: Row;
 }
 
@@ -36,7 +36,7 @@ export class NullMarker<Row> {
   readonly #withQuotes = new Set<string>();
   readonly #withoutQuotes = new Set<string>();
 
-  survey(column: string, text: string, isQuoted: boolean, line: number, row: Row): void {
+  survey(column: string, text: string, isQuoted: boolean, line: number | string, row: Row): void {
     if (isQuoted) {
       this.#quotedIn.get(text)?.add(column);
       if (!this.#withQuotes.has(column) && /^[^",;|\t\r\n]+$/.test(text)) {
