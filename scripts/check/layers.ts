@@ -188,6 +188,7 @@ const MODULES: Readonly<Record<string, Module>> = {
     access: 'node',
     libraries: ['acorn', 'age-encryption', 'aws4fetch', 'esbuild'],
   },
+  'operations/temporary': { imports: ['platform', 'agrona', 'platform/native'], access: 'node' },
   deployment: { imports: 'all', folders: 'artifact tasks machines kubernetes', access: 'node', libraries: ['acorn'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   'simulation/test-log': { imports: ['platform', 'agrona'], access: 'globals' },

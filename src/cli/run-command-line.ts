@@ -1,5 +1,6 @@
 import { didYouMean, printable } from '../agrona/internal.ts';
 import type { ShutdownSignalBarrier } from '../launch/internal.ts';
+import { removeAbandonedCopies, removeOnHangUp } from '../operations/temporary/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { type CommandLine, parseArguments, UsageError } from './arguments.ts';
 import { checkRuntime } from './check-runtime.ts';
@@ -14,6 +15,7 @@ type Line = CommandLine<Record<string, unknown>>;
 /** Runs the command given by the arguments, loading only the code that it needs. Resolves with the exit code. */
 export async function runCommandLine(args: readonly string[]): Promise<number> {
   endWithReader(COMMANDS.find(({ names }) => names.includes(args[0]!))?.outlivesReader);
+  await cleanUpCopies();
   if (args.includes('--version')) {
     return printVersion();
   }
@@ -62,6 +64,19 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     throw error;
   } finally {
     barrier?.release();
+  }
+}
+
+/** Deletes the copies of killed commands now, and those of this one when its terminal closes. */
+async function cleanUpCopies(): Promise<void> {
+  // The buffers of the driver that has received a copy hold parts of it.
+  const driverRemoval = async (isEnding: boolean): Promise<() => void> => {
+    const { removeAbandonedDrivers } = await import('../launch/internal.ts');
+    return () => removeAbandonedDrivers(isEnding);
+  };
+  removeOnHangUp(() => driverRemoval(true));
+  if (await removeAbandonedCopies()) {
+    (await driverRemoval(false))();
   }
 }
 

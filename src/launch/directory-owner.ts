@@ -70,8 +70,10 @@ export function ownDirectory(
 /**
  * Deletes the directories of embedded drivers whose processes were killed. Their names are `base`, a hyphen and a UUID,
  * and they are marked as owned by such a process. That of a killed standby stays as long as its data, because a restart reuses it.
+ *
+ * @param isEnding whether this process is about to be killed, so that its own directories count too
  */
-export function removeAbandoned(base: string): void {
+export function removeAbandoned(base: string, isEnding: boolean = false): void {
   const parent = dirname(base);
   const names = unlessRefused(() => nativePlatform().files.list(parent)) ?? [];
   const own = identityOf(process.pid);
@@ -79,7 +81,8 @@ export function removeAbandoned(base: string): void {
     const isOne = name.startsWith(`${basename(base)}-`) && DRIVER_SUFFIX.test(name.slice(basename(base).length + 1));
     const owner = isOne ? readOwner(join(parent, name, FILE_NAME)) : undefined;
     const isNeeded = owner?.dataDirectory !== undefined && existsSync(owner.dataDirectory);
-    if (owner !== undefined && !isNeeded && owner.place === own?.place && !isSameProcess(owner)) {
+    const isHere = owner !== undefined && owner.place === own?.place;
+    if (isHere && !isNeeded && ((isEnding && owner.pid === process.pid) || !isSameProcess(owner))) {
       try {
         rmSync(join(parent, name), { recursive: true, force: true });
       } catch {

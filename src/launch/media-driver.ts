@@ -60,12 +60,22 @@ export class MediaDriver extends LaunchedNode {
 
 /** Returns a name for the directory of an embedded driver, and deletes those of killed programs. */
 export function newEmbeddedDirectory(options: GivenDriverOptions, platform: Platform): string {
+  removeAbandonedDrivers(false, options, platform);
   const named = namedAeronDirectory(options, platform);
-  if (named === undefined) {
-    possibleAeronDirectories(platform.environment).forEach(removeAbandoned);
-    return absolutePath(platform, CommonContext.chooseAeronDirectory(platform, randomUUID()));
+  return named === undefined
+    ? absolutePath(platform, CommonContext.chooseAeronDirectory(platform, randomUUID()))
+    : `${absolutePath(platform, named)}-${randomUUID()}`;
+}
+
+/** Runs `removeAbandoned` wherever embedded drivers with these options have their directories. */
+export function removeAbandonedDrivers(
+  isEnding: boolean,
+  options: GivenDriverOptions = {},
+  platform: Platform = nativePlatform(),
+): void {
+  const named = namedAeronDirectory(options, platform);
+  const bases = named === undefined ? possibleAeronDirectories(platform.environment) : [absolutePath(platform, named)];
+  for (const base of bases) {
+    removeAbandoned(base, isEnding);
   }
-  const base = absolutePath(platform, named);
-  removeAbandoned(base);
-  return `${base}-${randomUUID()}`;
 }

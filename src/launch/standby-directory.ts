@@ -49,7 +49,9 @@ export async function launchStandbyIn(
   const driver = withNetworkDefaults(options.driver ?? {}, platform);
   const leaveDirectory = ownDirectory(path, [], 0o700);
   try {
-    possibleAeronDirectories(environment).forEach(removeAbandoned);
+    for (const base of possibleAeronDirectories(environment)) {
+      removeAbandoned(base);
+    }
     const standby = await ClusterStandby.launch(
       {
         ...options,

@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AeronError, messageOf } from '../agrona/internal.ts';
 import { MemberDirectory } from '../cluster/files/mod.ts';
 import { makePrivateDirectory, nativePlatform } from '../platform/native/internal.ts';
 import { syncTree } from './backup/mod.ts';
+import { removeAtEnd, withTemporaryDirectory } from './temporary/mod.ts';
 
 /** The subdirectory that is filled, and renamed when everything in it is on the device. */
 export const INCOMPLETE = 'incomplete';
@@ -76,6 +76,7 @@ export async function fillFolder<T>(
 ): Promise<T> {
   const directory = join(folder, INCOMPLETE);
   makeEmpty(folder, directory);
+  const remove = removeAtEnd(() => rmSync(directory, { recursive: true, force: true }));
   try {
     const result = await fill(directory);
     syncTree(nativePlatform().files, directory);
@@ -83,24 +84,11 @@ export async function fillFolder<T>(
     nativePlatform().files.syncDirectory(folder);
     return result;
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    remove();
   }
 }
 
-/** Runs a function with a new directory in TMPDIR, and deletes the directory afterwards. */
-export async function withTemporaryDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), 'aeron-backup-'));
-  try {
-    return await use(directory);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
-
-/**
- * Like `withTemporaryDirectory`, but inside the folder of a new member, if there is one. TMPDIR is often in memory, and
- * no later attempt would delete what a killed one has left there.
- */
+/** Like `withTemporaryDirectory`, but inside the folder of a new member, if there is one. TMPDIR is often in memory. */
 export async function withDownloadDirectory<T>(
   folder: string | undefined,
   use: (directory: string) => Promise<T>,
@@ -115,10 +103,11 @@ export async function withDownloadDirectory<T>(
     const advice = 'check the path, and run this command as the user of the members';
     throw new AeronError('RESTORE_REFUSED', `cannot write to ${folder} (${messageOf(cause)}): ${advice}`, { cause });
   }
+  const remove = removeAtEnd(() => rmSync(directory, { recursive: true, force: true }));
   try {
     return await use(directory);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    remove();
     if (isNew && readdirSync(folder).length === 0) {
       rmdirSync(folder);
     }

@@ -1,4 +1,4 @@
-export { backupsIn, withTemporaryDirectory } from './backup-folder.ts';
+export { backupsIn } from './backup-folder.ts';
 export { packageRootOf } from './build-release.ts';
 export { isCaught, isNamed, propertyOf, walk } from './bundle-syntax.ts';
 export { ClusterHealth, type Survey } from './cluster-health.ts';

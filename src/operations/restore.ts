@@ -21,7 +21,6 @@ import {
   sideFiles,
   takenMsOf,
   withDownloadDirectory,
-  withTemporaryDirectory,
 } from './backup-folder.ts';
 import { extractReleases, type MissingReleases, missingIn } from './backup-releases.ts';
 import {
@@ -35,6 +34,7 @@ import {
 } from './continuous/mod.ts';
 import { checkOneTimeline, identityAt } from './log-identity.ts';
 import { isStoreUrl, openStore, readRestoreKey } from './store/mod.ts';
+import { withTemporaryDirectory } from './temporary/mod.ts';
 import { verifyReplay } from './verify-replay.ts';
 
 /** What the folder of a member may have before it is restored, such as the root of a file system. */

@@ -4,7 +4,6 @@ import { checkRules, parseRelease, type Release, readRelease } from '../kit/code
 import { checkNames } from '../kit/definition/mod.ts';
 import type { WhatIf } from '../kit/history/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { withTemporaryDirectory } from './backup-folder.ts';
 import { connectUnlessUnavailable } from './connect-unless-unavailable.ts';
 import { type AdminOptions, parseAddresses } from './connection.ts';
 import {
@@ -16,6 +15,7 @@ import {
   type SwitchResult,
 } from './deploy.ts';
 import { RecentCalls } from './recent-calls.ts';
+import { withTemporaryDirectory } from './temporary/mod.ts';
 
 /** How long an aborted deploy waits for the cluster to cancel it. */
 const CANCEL_MS = 2000;

@@ -17,13 +17,13 @@ import {
   INCOMPLETE,
   sideFiles,
   takenMsOf,
-  withTemporaryDirectory,
 } from './backup-folder.ts';
 import { copyReleases, type MissingReleases, missingIn, releaseFilesAt } from './backup-releases.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
 import type { Retention } from './continuous/mod.ts';
 import { lockDirectory } from './lock-directory.ts';
 import { checkOneTimeline, entryUpTo, identityAt } from './log-identity.ts';
+import { removeAtEnd, withTemporaryDirectory } from './temporary/mod.ts';
 
 /** Allows for the time to find a member and connect to it. */
 const MAX_SKEW_MS = 300_000;
@@ -114,6 +114,7 @@ export async function backUpToFile(
     throw new AeronError('CONFIGURATION', `${to} exists, and is never overwritten. Choose another name`);
   }
   const incomplete = `${to}.incomplete`;
+  const remove = removeAtEnd(() => rmSync(incomplete, { force: true }));
   try {
     const backup = await write(() => {
       rmSync(incomplete, { force: true });
@@ -124,7 +125,7 @@ export async function backUpToFile(
     nativePlatform().files.syncDirectory(dirname(to));
     return backup;
   } finally {
-    rmSync(incomplete, { force: true });
+    remove();
   }
 }
 

@@ -3,8 +3,9 @@ import { readInterruptedCall } from '../kit/host/mod.ts';
 import { replayInProcess } from '../launch/internal.ts';
 import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
-import { sideFiles, withTemporaryDirectory } from './backup-folder.ts';
+import { sideFiles } from './backup-folder.ts';
 import { definitionIn, verifyingServiceOf } from './service-module.ts';
+import { withTemporaryDirectory } from './temporary/mod.ts';
 
 /** Time is counted in ticks, so that a suspended machine does not look like a hang. */
 const TICK_MS = 250;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MemberArchive } from '../../src/cluster/admin/mod.ts';
 import { ClusterError } from '../../src/cluster/protocol/mod.ts';
@@ -98,7 +98,7 @@ describe("A laptop with only an operator's key", () => {
   it('keeps finding rows through a failover, in the console and on the command line', async () => {
     const child = aeron('console', '--listen', `127.0.0.1:${freePort()}`);
     const url = new URL(/ (http:\S+)/.exec(await child.line(/^For readers/, PATIENCE_MS))![1]!);
-    const directory = join(TMPDIR, readdirSync(TMPDIR).find((name) => name.startsWith('aeron-backup-'))!);
+    const directory = join(TMPDIR, readdirSync(TMPDIR).find((name) => name.startsWith('aeron-backup-'))!, 'data');
     const count = async (): Promise<number> => {
       const looks = [{ path: 'seats', grid: { by: 'byOwner', find: ['ada'] } }];
       const response = await fetch(new URL('inspect', url), {
@@ -123,6 +123,23 @@ describe("A laptop with only an operator's key", () => {
     await child.kill('SIGINT');
     await outputOf(child);
   });
+
+  for (const signal of ['SIGHUP', 'SIGKILL'] as const) {
+    it(`keeps neither a copy nor the buffers of its drivers after ${signal}`, async () => {
+      const drivers = dirname(place.directory());
+      const environment = { TMPDIR, AERON_DIR: join(drivers, 'aeron') };
+      const words = ['--members', members.join(), '--credentials', join(laptop, 'operator.key')];
+      const child = place.aeron(['console', ...words, '--listen', `127.0.0.1:${freePort()}`], environment);
+      await child.line(/^For readers/, PATIENCE_MS);
+      assert.equal(readdirSync(TMPDIR).length, 1);
+      await child.kill(signal);
+      assert.equal(child.state, `ended by ${signal}`);
+      if (signal === 'SIGKILL') {
+        await outputOf(place.aeron(['version'], environment));
+      }
+      assert.deepEqual([...readdirSync(TMPDIR), ...readdirSync(drivers)], []);
+    });
+  }
 
   it('has left no copy behind', () => assert.deepEqual(readdirSync(TMPDIR), []));
 });

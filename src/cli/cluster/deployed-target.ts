@@ -10,7 +10,8 @@ import {
   type Runtime,
   systemd,
 } from '../../deployment/mod.ts';
-import { systemClock, withTemporaryDirectory } from '../../operations/internal.ts';
+import { systemClock } from '../../operations/internal.ts';
+import { withTemporaryDirectory } from '../../operations/temporary/mod.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 import { confirmed } from '../confirm.ts';
 import { addressesOf as addressesOfPods } from '../deployment/kubernetes.ts';

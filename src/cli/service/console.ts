@@ -1,11 +1,11 @@
 import type { ListenAddress } from '../../agrona/internal.ts';
 import { followForReading } from '../../operations/internal.ts';
+import { withTemporaryDirectory } from '../../operations/temporary/mod.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
 import { note } from '../output/history-output.ts';
 import { announceStoredCode } from '../output/stored-code.ts';
 import { CONSOLE_ADDRESS, startConsole } from '../start-console.ts';
-import { withPrivateDirectory } from '../targets/read-cluster.ts';
 import { serverFactory, type TlsFlags } from '../tls.ts';
 
 type Line = AdminLine<{ listen: ListenAddress; join: string[]; service: string; members: string[] } & TlsFlags>;
@@ -31,7 +31,7 @@ export async function webConsole(line: Line): Promise<number> {
     return 0;
   }
   const admin = { ...(await adminOptionsOf(line)), members };
-  await withPrivateDirectory(async (directory) => {
+  await withTemporaryDirectory(async (directory) => {
     note('Copying the latest snapshot, and following the log from there. The copy is deleted when the console ends.');
     await using copy = await followForReading(admin, directory, note);
     await serve(line, [directory], { ...options, allowsScrapers: false }, copy);

@@ -1,6 +1,6 @@
-import { rmSync } from 'node:fs';
 import type { Source, When } from '../../kit/history/mod.ts';
-import { copyForReading, withTemporaryDirectory } from '../../operations/internal.ts';
+import { copyForReading } from '../../operations/internal.ts';
+import { withTemporaryDirectory } from '../../operations/temporary/mod.ts';
 import { type AdminLine, adminOptionsOf } from '../admin-options.ts';
 import { announceCode, type HistoryLine, note, sourceOf } from '../output/history-output.ts';
 
@@ -38,25 +38,12 @@ export async function withLog<T>(
     }
     return read({ source, signal: undefined });
   }
-  return withPrivateDirectory(async (directory) => {
+  return withTemporaryDirectory(async (directory) => {
     const source = sourceOf({ ...line, words: [directory, ...line.words] }, maxWords);
     const admin = { ...(await adminOptionsOf(line)), members };
     const what = from === undefined ? 'the latest snapshot and log' : 'snapshots and log';
     note(`Copying ${what}${runsCode ? ", to replay them on this machine with the cluster's code" : ''}.`);
     await copyForReading(admin, directory, from, note);
     return read({ source, signal: admin.signal });
-  });
-}
-
-/** A copy has the hidden fields too, so it is also deleted when a closed output ends the process at once. */
-export function withPrivateDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {
-  return withTemporaryDirectory(async (directory) => {
-    const remove = (): void => rmSync(directory, { recursive: true, force: true });
-    process.once('exit', remove);
-    try {
-      return await use(directory);
-    } finally {
-      process.off('exit', remove);
-    }
   });
 }

@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { existsSync, rmSync } from 'node:fs';
+import { type FileHandle, open, rename } from 'node:fs/promises';
 import { AeronError, printable } from '../../agrona/internal.ts';
 import { readTable, type Source, type When } from '../../kit/history/mod.ts';
 import type { TextOptions } from '../../kit/transfer/mod.ts';
-import { copyForReading, withTemporaryDirectory } from '../../operations/internal.ts';
+import { copyForReading } from '../../operations/internal.ts';
+import { removeAtEnd, withTemporaryDirectory } from '../../operations/temporary/mod.ts';
 import { writePrivateFile } from '../../platform/native/internal.ts';
 import type { AdminLine } from '../admin-options.ts';
 import { UsageError } from '../arguments.ts';
@@ -80,6 +82,8 @@ async function write(file: FileHandle, source: Source, options: TextOptions, lin
 
 async function writeAtomically<T>(path: string, fill: (file: FileHandle) => Promise<T>): Promise<T> {
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
+  // It may not have been created.
+  const remove = removeAtEnd(() => existsSync(partial) && rmSync(partial));
   try {
     writePrivateFile(partial, '');
     await using file = await open(partial, 'r+');
@@ -88,8 +92,9 @@ async function writeAtomically<T>(path: string, fill: (file: FileHandle) => Prom
     await rename(partial, path);
     return result;
   } catch (error) {
-    await rm(partial).catch(() => {}); // It may not have been created.
     const isOfFile = error instanceof Error && !AeronError.is(error) && 'syscall' in error;
     throw isOfFile ? new UsageError(printable(`cannot write ${path}: ${error.message}`)) : error;
+  } finally {
+    remove();
   }
 }
