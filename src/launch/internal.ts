@@ -49,7 +49,7 @@ export { ConsensusModule } from './consensus-module.ts';
 export { ownDirectory } from './directory-owner.ts';
 export type { LaunchSettings } from './launch-settings.ts';
 export { type LogFields, type Logger, type LogOptions, logTargetOf, newLog } from './log.ts';
-export { MediaDriver, removeAbandonedDrivers } from './media-driver.ts';
+export { MediaDriver, newEmbeddedDirectory, removeAbandonedDrivers } from './media-driver.ts';
 export { loadRepair } from './member/auto-repair.ts';
 export { dataIn } from './member/member-data.ts';
 export { MEMBER_OPTIONS, type MemberOptions } from './member/member-options.ts';

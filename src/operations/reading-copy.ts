@@ -7,7 +7,7 @@ import { timestampMs } from '../cluster/files/mod.ts';
 import { ClusterError } from '../cluster/protocol/mod.ts';
 import type { When } from '../kit/history/mod.ts';
 import { writeServiceNote } from '../kit/host/mod.ts';
-import { launchStandbyIn, watchStandby } from '../launch/internal.ts';
+import { launchStandbyIn, newEmbeddedDirectory, ownDirectory, watchStandby } from '../launch/internal.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { type ClusterCopy, copyFromCluster } from './backup/mod.ts';
 import { type AdminOptions, type Connection, openConnection, parseAddresses } from './connection.ts';
@@ -102,16 +102,22 @@ export async function followForReading(
     ...(credentialsSupplier && { credentialsSupplier, clusterArchiveContext: { credentialsSupplier } }),
   };
   const errorHandler = (error: unknown): void => warn(`Following the cluster: ${messageOf(error)}`);
+  // Its buffers hold parts of the copy, so it needs a directory that is deleted when it is abandoned, even with AERON_DIR.
+  const aeronDirectoryName = newEmbeddedDirectory({}, platform);
   const node = await launchStandbyIn(
     directory,
-    { driver: { credentials }, standby: { ...standby, logger: () => {}, errorHandler } },
+    {
+      driver: { credentials, aeronDirectoryName, dirDeleteOnShutdown: true },
+      standby: { ...standby, logger: () => {}, errorHandler },
+    },
     { inThisThread: credentialsSupplier !== undefined, logger: warn, ...(signal && { signal }) },
   );
   try {
+    ownDirectory(aeronDirectoryName, []);
     const failed = new AbortController();
     node.ended.catch((error) => failed.abort(error));
     const wait = new Wait(platform, AbortSignal.any([failed.signal, ...(signal ? [signal] : [])]));
-    const watch = await watchStandby({ ...standby, aeronDirectoryName: node.aeronDirectoryName });
+    const watch = await watchStandby({ ...standby, aeronDirectoryName });
     await watch.catchUp(platform.clock.nanoTime(), Infinity, wait).finally(() => watch.close());
     return node;
   } catch (error) {
