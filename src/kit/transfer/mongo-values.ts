@@ -1,8 +1,11 @@
+import { fromJson } from '../wire/mod.ts';
 import type { Json } from './json-value.ts';
 
 const INTEGER = /^-?(?:0|[1-9]\d*)$/;
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/i;
 const NOT_FINITE = /^(?:NaN|-?Infinity)$/;
+/** Older versions of mongoexport write the offset without a colon. */
+const OLD_DATE = /^([-\d]+T[\d:]+(?:\.\d{1,3})?[-+]\d\d)(\d\d)$/;
 
 /** An object of MongoDB's Extended JSON, such as `{"$oid":"..."}`. It is also an ordinary object, which a schema may want. */
 export class MongoValue extends Map<string, Json> {
@@ -16,10 +19,13 @@ export class MongoValue extends Map<string, Json> {
 }
 
 /**
- * Reads an object with one key. Returns undefined unless it is one of MongoDB's ids, numbers or dates in milliseconds.
- * @throws SyntaxError
+ * Reads an object with one key. Returns undefined unless it is one of MongoDB's ids, numbers or own forms of dates.
+ * @throws SyntaxError; CallError INVALID_JSON
  */
 export function mongoValueOf(key: string, content: Json): Json | undefined {
+  if (key === '$date' && typeof content === 'string' && OLD_DATE.test(content)) {
+    return { tagged: fromJson(JSON.stringify({ $date: content.replace(OLD_DATE, '$1:$2') })) };
+  }
   if (key === '$date') {
     return content instanceof MongoValue && content.has('$numberLong') ? { tagged: dateOf(content) } : undefined;
   }

@@ -157,6 +157,7 @@ describe('A file of mongoexport', () => {
       [z.string(), '{"$numberDecimal":"12.50"}', '12.50'],
       [z.coerce.string(), oid, OID],
       [z.date(), '{"$date":{"$numberLong":"-86400000"}}', new Date('1969-12-31')],
+      [z.date(), '{"$date":"2026-01-31T18:00:00.500-0430"}', new Date('2026-01-31T22:30:00.500Z')],
     ];
     for (const [field, value, expected] of cases) {
       assert.deepEqual(await imported(field, jsonOf([value]), JSONL), [expected], value);
