@@ -15,7 +15,12 @@ const OPTIONS: readonly string[] = [
   'ControlPersist=10',
   'ConnectTimeout=10',
   'ServerAliveInterval=10',
+  // The user's configuration may have these for logins. A terminal would damage the input and the output.
+  'RequestTTY=no',
+  'RemoteCommand=none',
 ].flatMap((option) => ['-o', option]);
+/** As in a unit, the Node.js in /usr/local/bin comes first. sudo may have left that folder out, or the one with useradd. */
+const PROLOGUE = 'umask 022; export PATH=/usr/local/bin:$PATH:/usr/sbin';
 
 export function quote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
@@ -95,8 +100,10 @@ export class Ssh {
   }
 
   #run(step: string, wrapper: string, script: string, options: ProgramOptions): Promise<string> {
-    const bash = `bash -euo pipefail -c ${quote(`umask 022\n${script}`)} ${quote(`aeron ${step}`)}`;
-    const command = `$([ $(id -u) = 0 ] || echo sudo -n) ${wrapper} ${bash}`;
+    const bash = `$([ $(id -u) = 0 ] || echo sudo -n) ${wrapper} bash -euo pipefail -c "$script" "$2"`;
+    const encoded = Buffer.from(`${PROLOGUE}\n${script}`).toString('base64');
+    // The login shell reads this. fish and tcsh agree with sh only on quoted words without a line break, backslash or !.
+    const command = `sh -c 'script=$(echo $1 | base64 -d) && exec ${bash}' sh ${quote(encoded)} ${quote(`aeron ${step}`)}`;
     const title = `the step '${step}' on ${this.host}`;
     const words = ['ssh', ...OPTIONS, '-o', `ControlPath=${this.#folder}/socket`, this.host, command];
     return runProgram(words, { ...options, title, signal: this.#signal });

@@ -47,7 +47,7 @@ export class Machines implements Runtime {
     writeScript(join(world.tools, 'sync'), '[ "$1" != -f ] || shift; exec /usr/bin/sync "$@"');
   }
 
-  async start(): Promise<this> {
+  async start(names: readonly string[] = ['a', 'b', 'c']): Promise<this> {
     const server = createServer((socket) => {
       const answer = async (line: string): Promise<void> => {
         const [machine = '', ...words] = line.split(' ');
@@ -61,7 +61,7 @@ export class Machines implements Runtime {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     this.#world.place.onClear(() => server.close());
     writeFileSync(join(this.#world.tools, 'ssh'), sshScript((server.address() as AddressInfo).port), { mode: 0o755 });
-    await this.add('a', 'b', 'c');
+    await this.add(...names);
     return this;
   }
 
@@ -71,12 +71,22 @@ export class Machines implements Runtime {
       const sharedMemory = world.place.makeDirectory(world.place.directory());
       chmodSync(sharedMemory, 0o1777);
       const sandbox: Sandbox = { host: world.addHost(name), root: world.newRoot(), sharedMemory, umask: UMASK };
-      const withTools: Sandbox = { ...sandbox, mounts: [[world.tools, '/stand-ins', 'ro']] };
-      const login = world.run(withTools, ['sh', '-c', 'echo booted; exec cat']);
+      const login = this.#run(sandbox, 'echo booted; exec cat');
       await login.line(/^booted$/);
       const [systemd, docker] = [new FakeSystemd(world, sandbox), new FakeDocker(world, sandbox)];
       this.#machines.set(name, { sandbox, login, systemd, docker });
     }
+  }
+
+  /** Runs shell code as root, with the stand-ins in /stand-ins. */
+  runOn(name: string, script: string): Child {
+    return this.#run(this.#machines.get(name)!.sandbox, script);
+  }
+
+  /** Node.js is in /usr/local/bin, and hides what this system has there. */
+  #run(sandbox: Sandbox, script: string): Child {
+    const withTools: Sandbox = { ...sandbox, mounts: [[this.#world.tools, '/stand-ins', 'ro']] };
+    return this.#world.run(withTools, ['sh', '-ec', `mount -n --rbind /tools /usr/local/bin; ${script}`]);
   }
 
   /** The machine loses its power and its disk. */

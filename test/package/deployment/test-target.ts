@@ -18,6 +18,8 @@ interface TargetOptions {
   /** Besides the members. */
   readonly processes: readonly ('backup' | 'worker' | 'idler')[];
   readonly members?: string;
+  /** What else the test needs. */
+  readonly programs?: readonly string[];
 }
 
 /** What the targets of one project have in common. */
@@ -35,8 +37,9 @@ export function testTarget(
   options: TargetOptions,
   run: (target: TestTarget, test: TestContext) => Promise<void>,
 ): void {
-  const skip = Hosts.obstacle ?? without('curl', ...(options.format === 'compose' ? ['docker-compose'] : []));
-  it(`with ${options.format}, ${title}`, { skip }, async (test) => {
+  const { format, programs = [] } = options;
+  const skip = Hosts.obstacle ?? without('curl', ...programs, ...(format === 'compose' ? ['docker-compose'] : []));
+  it(`with ${format}, ${title}`, { skip }, async (test) => {
     const place = new Place();
     test.after(() => place.clear());
     const store = await FakeS3.start();
