@@ -9,7 +9,7 @@ import { kubernetesFiles } from './kubernetes.ts';
 import { nginxFile } from './nginx.ts';
 import { type DeployedTarget, hasGateway, type Plan, planOf } from './plan.ts';
 import { createSecrets } from './secrets.ts';
-import { systemdFiles } from './systemd.ts';
+import { systemdFiles, withoutLogLimit } from './systemd.ts';
 
 const SETTINGS = 'lib/settings.sh';
 const WAIT_SECONDS = 600;
@@ -61,14 +61,18 @@ export function writeDeployment(root: string, target: string, settings: Deployed
  */
 export function readConfiguration(root: string, plan: Plan, used: RegExp, warn: (text: string) => void): Files {
   const present = readPresent(root, plan);
-  const paths = outOfDate(present, filesOf(root, plan, present)).filter((path) => used.test(path));
-  const stale =
-    'lib/common.sh' in present ? 'up' : paths.find((path) => !(path in present && isEdited(present[path]!)));
+  const wanted = filesOf(root, plan, present);
+  const paths = outOfDate(present, wanted).filter((path) => used.test(path));
+  const isKept = (path: string): boolean => path in present && isEdited(present[path]!);
+  // Such a unit works, so an upgrade of aeron-ts must not stop `up`.
+  const lacksOnlyLogLimit = (path: string): boolean =>
+    outOfDate(present, { [path]: withoutLogLimit(wanted[path]!) }).length === 0;
+  const stale = 'lib/common.sh' in present ? 'up' : paths.find((path) => !isKept(path) && !lacksOnlyLogLimit(path));
   if (stale !== undefined) {
     throw new UsageError(`deploy/${plan.target}/${stale} is out of date. Run: npx aeron target add ${plan.target}`);
   }
   for (const path of paths) {
-    warn(keptWarning(plan, path));
+    warn(isKept(path) ? keptWarning(plan, path) : logLimitWarning(plan, path));
   }
   return present;
 }
@@ -97,6 +101,10 @@ function readPresent(root: string, { name, target }: Plan): Files {
 
 function keptWarning({ target }: Plan, path: string): string {
   return `WARNING: deploy/${target}/${path} is out of date, and was kept because you edited it. Move it away, add the target again, and repeat your edits.`;
+}
+
+function logLimitWarning({ target }: Plan, path: string): string {
+  return `WARNING: with deploy/${target}/${path}, journald may drop the lines of a busy member, including errors. Run: npx aeron target add ${target}`;
 }
 
 function filesOf(root: string, plan: Plan, present: Files): Files {

@@ -52,7 +52,7 @@ export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
 export { hasBacklog } from './has-backlog.ts';
 export { linesOf } from './lines-of.ts';
-export { type LineSource, newServiceLog, ServiceLines } from './logging/service-lines.ts';
+export { LINES_PER_SECOND, type LineSource, newServiceLog, ServiceLines } from './logging/service-lines.ts';
 export { misspelledCallbacks } from './misspelled-callbacks.ts';
 export { nameHandlers } from './name-handlers.ts';
 export { DigestJournal } from './replay/digest-journal.ts';

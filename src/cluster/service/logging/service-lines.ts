@@ -4,7 +4,7 @@ import type { Clock, LogLevel, LogLine, ServiceLog, ServiceLogSink } from '../..
 import { FieldCopier, type FieldRules } from './log-fields.ts';
 
 /** For each level, so that a flood of one cannot displace the others. It is also the length of a burst. */
-const LINES_PER_SECOND = 5000;
+export const LINES_PER_SECOND = 5000;
 
 /** Passes the lines of one service to its sink, at a limited rate, and reports how many it has dropped. */
 export class ServiceLines {
