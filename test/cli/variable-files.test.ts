@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { it } from 'node:test';
+import { it, type TestContext } from 'node:test';
+import { planOf } from '../../src/cli/deployment/plan.ts';
+import { sourceOf } from '../../src/cli/deployment/source.ts';
+import { loadStoreVariables } from '../../src/cli/targets/store-variables.ts';
+import { parseTarget } from '../../src/cli/targets/target.ts';
 import { Shell } from './shell.ts';
 
 const TEXT = 'TOKEN=é\n';
@@ -24,3 +28,57 @@ for (const [encoding, content] of Object.entries(FILES)) {
     assert.equal(readFileSync(path, 'utf8'), TEXT);
   });
 }
+
+/** What `up` deploys from a backup.env and what `aeron restore` takes from it, each with its warnings. */
+function readStore(context: TestContext, text: string): [variables: object, warnings: string][] {
+  const shell = new Shell(context);
+  for (const path of ['member.key', 'backup.key', 'backup/upload.key', 'env/production/member.env']) {
+    shell.write(`credentials/${path}`);
+  }
+  shell.write('credentials/env/production/backup.env', text);
+  const settings = { members: ['a:9000'], backup: 's3://backups/shop' };
+  const plan = planOf('shop', { member: { command: 'node server.js' } }, 'production', settings);
+  const { secrets, store } = sourceOf(shell.home, plan, {}, shell.home, context.signal);
+  assert.deepEqual(store?.variables, secrets['backup']!.variables);
+  const ofUp = shell.err.take();
+  shell.replace(process, { env: {} });
+  loadStoreVariables(parseTarget(shell.home, 'production', settings), settings.backup);
+  return [
+    [store.variables, ofUp],
+    [process.env, shell.err.take().replace(`${shell.home}/`, '')],
+  ];
+}
+
+for (const [name, end] of Object.entries({ LF: '\n', CRLF: '\r\n', CR: '\r' })) {
+  it(`a file of variables with ${name} keeps each # in its value, and a comment there gets a warning`, (context) => {
+    const lines = ['# Store', '', ' AWS_ACCESS_KEY_ID=#a#b ', 'AWS_REGION=eu-west-1 # Ireland', '#AWS_PROFILE=a # b'];
+    const variables = { AWS_ACCESS_KEY_ID: '#a#b', AWS_REGION: 'eu-west-1 # Ireland' };
+    const warning =
+      'WARNING: in line 4 of credentials/env/production/backup.env, the # and the text after it are part of the value of ' +
+      'AWS_REGION. If they are a comment, move it to a line of its own.\n';
+    assert.deepEqual(readStore(context, lines.join(end)), [
+      [variables, warning],
+      [variables, warning],
+    ]);
+  });
+}
+
+it('a comment on a line of its own is no part of a value, and gets no warning', (context) => {
+  const expected = [{ AWS_REGION: 'eu-west-1' }, ''];
+  assert.deepEqual(readStore(context, 'AWS_REGION=eu-west-1\n  # Ireland\n'), [expected, expected]);
+});
+
+it('an invalid line of a file with CR is named by its number', (context) => {
+  assert.throws(() => readStore(context, '# Store\rAWS_REGION=a\rAWS_PROFILE= # none\r'), /line 3 of .* needs a value/);
+});
+
+it('aeron target add does not replace a secret whose line is indented', async (context) => {
+  const shell = new Shell(context);
+  const member = { command: 'node server.js', secrets: ['TOKEN'] };
+  shell.write('package.json', JSON.stringify({ name: 'shop', aeron: { processes: { member } } }));
+  shell.enter('.');
+  await shell.lines('credentials init');
+  shell.write('credentials/env/production/member.env', '  TOKEN=mine\n');
+  await shell.lines('target add production 127.0.0.1:9000');
+  assert.equal(readFileSync('credentials/env/production/member.env', 'utf8'), '  TOKEN=mine\n');
+});

@@ -6,6 +6,7 @@ import { CredentialFolder } from '../../operations/internal.ts';
 import { makePrivateDirectory, writePrivateFile } from '../../platform/native/internal.ts';
 import { UsageError } from '../arguments.ts';
 import type { Plan, Process } from './plan.ts';
+import { variableLinesOf } from './variables.ts';
 
 const STORE_VARIABLES = `AWS_ACCESS_KEY_ID=
 AWS_SECRET_ACCESS_KEY=
@@ -31,8 +32,9 @@ export function createSecrets(root: string, plan: Plan): string[] {
   writeFileSync(join(folder, '.gitignore'), '*\n');
   return plan.processes.flatMap((process) => {
     const notes = createKey(keys, process);
-    const blanks = writeVariables(join(folder, `${process.name}.env`), process).match(/^\w+(?==$)/gm);
-    return blanks === null
+    const lines = variableLinesOf(writeVariables(join(folder, `${process.name}.env`), process));
+    const blanks = lines.filter(({ name, value }) => name !== '' && value === '').map(({ name }) => name);
+    return blanks.length === 0
       ? notes
       : [...notes, `Fill in ${blanks.join(', ')} in ${plan.variableFolder}/${process.name}.env.`];
   });
@@ -58,7 +60,7 @@ function writeVariables(path: string, { name, secrets }: Process): string {
   const initial = `# Variables of the ${name}, as NAME=value without quotes.\n${name === 'backup' ? STORE_VARIABLES : ''}`;
   const before = existsSync(path) ? decodeFileText(readFileSync(path)).text : initial;
   const added = secrets
-    .filter((secret) => !new RegExp(`^${secret}=`, 'm').test(before))
+    .filter((secret) => !variableLinesOf(before).some((line) => line.name === secret))
     .map((secret) => `${secret}=${randomBytes(32).toString('hex')}\n`);
   const text = `${before.trimEnd()}\n${added.join('')}`;
   if (!existsSync(path)) {

@@ -13,9 +13,10 @@ import {
 } from '../../deployment/mod.ts';
 import { UsageError } from '../arguments.ts';
 import { launchOf, type Plan, type Process } from './plan.ts';
+import { variableLinesOf, variablesOf, warnOfComments } from './variables.ts';
 
 /** systemd, Compose and Kubernetes read only this form in the same way. */
-const VARIABLE = /^([A-Za-z_]\w*)=([^"'\s\\][^\p{Cc}\\]*)$/u;
+const VALUE = /^[^"'\s\\][^\p{Cc}\\]*$/u;
 
 /**
  * Reads the keys and variables of a project, which is built only on demand.
@@ -58,7 +59,8 @@ export function sourceOf(
     return { id: `${hash.slice(0, 8)}-${settings}`, archive, configuration, secrets };
   };
   let built: Promise<Version> | undefined;
-  return { settings, secrets, store: storeOf(root, plan), build: (...servers) => (built ??= build(...servers)) };
+  const store = plan.backup === undefined ? undefined : { url: plan.backup, variables: secrets['backup']!.variables };
+  return { settings, secrets, store, build: (...servers) => (built ??= build(...servers)) };
 }
 
 export function storeOf(root: string, { backup, variableFolder }: Plan): Store | undefined {
@@ -76,17 +78,15 @@ function secretsOf(root: string, { keyFolder, variableFolder }: Plan, { name }: 
 }
 
 function readVariables(root: string, path: string): Record<string, string> {
-  const lines = decodeFileText(readSecret(root, path)).text.split('\n');
-  const pairs = lines.flatMap((line, index) => {
-    const [, name, value] = VARIABLE.exec(line.trim()) ?? [];
-    if (name === undefined && !/^\s*(#|$)/.test(line)) {
-      throw new UsageError(
-        `line ${index + 1} of ${path} needs a value, written as NAME=value without quotes or backslashes. Delete the line if it needs none`,
-      );
-    }
-    return name === undefined ? [] : [[name, value]];
-  });
-  return Object.fromEntries(pairs);
+  const lines = variableLinesOf(decodeFileText(readSecret(root, path)).text);
+  const invalid = lines.find(({ value }) => !VALUE.test(value));
+  if (invalid !== undefined) {
+    throw new UsageError(
+      `line ${invalid.number} of ${path} needs a value, written as NAME=value without quotes or backslashes. Delete the line if it needs none`,
+    );
+  }
+  warnOfComments(lines, path);
+  return variablesOf(lines);
 }
 
 function readSecret(root: string, path: string): Buffer {

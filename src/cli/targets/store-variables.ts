@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { decodeFileText } from '../../agrona/internal.ts';
 import type { Target } from '../arguments.ts';
+import { variableLinesOf, variablesOf, warnOfComments } from '../deployment/variables.ts';
 
 const KEY = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'];
 const ENDPOINT = ['AWS_ENDPOINT_URL', 'AWS_ENDPOINT_URL_S3'];
@@ -32,7 +33,9 @@ function readVariables({
 }: Target): NodeJS.ProcessEnv {
   const path = join(dirname(credentials), 'env', name, 'backup.env');
   const text = existsSync(path) ? decodeFileText(readFileSync(path)).text : '';
-  return Object.fromEntries(Array.from(text.matchAll(/^(AWS_\w+)=(.+)$/gm), (match) => match.slice(1)));
+  const lines = variableLinesOf(text).filter((line) => line.name.startsWith('AWS_') && line.value !== '');
+  warnOfComments(lines, path);
+  return variablesOf(lines);
 }
 
 function hasAny(variables: NodeJS.ProcessEnv, names: readonly string[]): boolean {
