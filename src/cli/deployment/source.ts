@@ -12,6 +12,7 @@ import {
   type Version,
 } from '../../deployment/mod.ts';
 import { UsageError } from '../arguments.ts';
+import { drawbacksOfNode } from '../node-advice.ts';
 import { launchOf, type Plan, type Process } from './plan.ts';
 import { variableLinesOf, variablesOf, warnOfComments } from './variables.ts';
 
@@ -37,7 +38,13 @@ export function sourceOf(
     .update(JSON.stringify([installed.sort(), secrets]))
     .digest('hex')
     .slice(0, 8);
-  const build = async (architectures: readonly string[], nodeVersions?: readonly number[]): Promise<Version> => {
+  const build = async (architectures: readonly string[], onMachines?: readonly number[]): Promise<Version> => {
+    const nodeVersions = onMachines ?? nodeVersionsOfImage(configuration['Dockerfile'] ?? '');
+    const drawbacks = drawbacksOfNode(Math.min(...nodeVersions));
+    if (drawbacks !== undefined) {
+      const place = onMachines === undefined ? `in deploy/${target}/Dockerfile` : 'on each machine that has it';
+      console.error(`WARNING: ${drawbacks}. Upgrade it ${place}, and run \`up\` again.`);
+    }
     const problem = await runBuildScript(root, console.log, signal);
     if (problem !== undefined) {
       throw new UsageError(`nothing was changed, because ${problem}`);
@@ -51,7 +58,7 @@ export function sourceOf(
       commands,
       variables: Object.values(secrets).flatMap(({ variables }) => Object.values(variables)),
       architectures,
-      nodeVersions: nodeVersions ?? nodeVersionsOfImage(configuration['Dockerfile'] ?? ''),
+      nodeVersions,
       directory,
       report: console.log,
       signal,

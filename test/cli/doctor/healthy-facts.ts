@@ -12,7 +12,7 @@ export const HEALTHY: Facts = {
   machine: {
     system: 'linux',
     isContainer: false,
-    nodeVersion: '20.10.0',
+    nodeVersion: '26.0.0',
     neededNodeVersion: '20.10',
     cores: 4,
     memoryLimit: undefined,
