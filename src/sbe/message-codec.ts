@@ -26,6 +26,8 @@ type Handlers<Received, Result> = { readonly [Name in keyof Received]?: (message
   readonly acceptNewer?: boolean;
   /** Reads text as Java does: invalid bytes become U+FFFD, and the schema's range of characters is not checked. */
   readonly acceptInvalidText?: boolean;
+  /** Passes on the null value of a required number or enum as Java does, although it is outside the range of the field. */
+  readonly acceptNullValues?: boolean;
 };
 
 export interface MessageCodec<Sent, Received> {
@@ -74,6 +76,7 @@ export function messageCodec<Sent, Received>(layout: Layout): MessageCodec<Sent,
       checkCount('length', length, buffer.u8.length - offset);
       const reader = new MessageReader(buffer, offset, length, layout);
       reader.acceptsInvalidText = handlers.acceptInvalidText === true;
+      reader.acceptsNullValues = handlers.acceptNullValues === true;
       const read = decode(layout, byId, reader, handlers.acceptNewer === true);
       if ('reason' in read) {
         return handlers.otherwise(read);

@@ -33,6 +33,7 @@ export class MessageReader {
   /** The schema version of the sender. */
   version = 0;
   acceptsInvalidText: boolean = false;
+  acceptsNullValues: boolean = false;
   readonly #buffer: SbeBuffer;
   readonly #littleEndian: boolean;
   readonly #rules: SbeRules | undefined;
@@ -154,6 +155,9 @@ export class MessageReader {
       default: {
         const stored = this.#scalar(type, at, path);
         const value = typeof type.min === 'number' ? Number(stored) : stored;
+        if (this.acceptsNullValues && Object.is(stored, type.none)) {
+          return value;
+        }
         const limits = limitsFor(type, value, this.#rules, path);
         if (!isAllowed(limits, value)) {
           throw new Unreadable('invalid-value', `${path} must be ${describeAllowed(limits)}, not ${stored}`);

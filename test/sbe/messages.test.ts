@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { type MessageProblem, sbeBuffer } from '../../src/sbe/mod.ts';
+import { type MessageProblem, parseSchema, sbeBuffer } from '../../src/sbe/mod.ts';
 import type { Module } from './by-schema.ts';
 import { load } from './load.ts';
 import { schemaText } from './refused-schemas.ts';
@@ -148,6 +148,29 @@ describe('generated encode and dispatch', () => {
       const message = new RegExp(`^${reason}, so M.a would be read as absent; leave it out`);
       assert.throws(() => encode('M', { a: value, b: value }), { code: 'SBE_RANGE', message });
       assert.deepEqual(dispatch(encode('M', { b: value }), READ), { b: value });
+    }
+  });
+
+  it('read the null value of a required field on request, and still no other value out of range', async () => {
+    const limited = 'primitiveType="uint8" minValue="1" maxValue="9"';
+    for (const [declaration, bytes, value] of [
+      ['<enum name="t" encodingType="uint8"><validValue name="A">1</validValue></enum>', [255], 255],
+      ['<enum name="t" encodingType="char"><validValue name="A">A</validValue></enum>', [0], 0],
+      [`<type name="t" ${limited}/>`, [255], 255],
+      [`<type name="t" ${limited} nullValue="0"/>`, [0], 0],
+      [`<type name="t" ${limited} length="2"/>`, [255, 1], Uint8Array.of(255, 1)],
+      [`<composite name="t"><type name="b" ${limited}/></composite>`, [255], { b: 255 }],
+      ['<type name="t" primitiveType="float" maxValue="1"/>', [0, 0, 0xc0, 0x7f], Number.NaN],
+      ['<type name="t" primitiveType="int64" minValue="0" maxValue="9"/>', [0, 0, 0, 0, 0, 0, 0, 128], -(2n ** 63n)],
+      ['<type name="t" primitiveType="int64" semanticType="safe-integer"/>', [0, 0, 0, 0, 0, 0, 0, 128], -(2 ** 63)],
+    ] as const) {
+      const { dispatch } = await messageOf(declaration, '<field name="a" id="1" type="t"/>');
+      const { id } = parseSchema(schemaText('', '<message name="M" id="1"/>'));
+      const message = (body: readonly number[]) => Uint8Array.of(body.length, 0, 1, 0, id, 0, 0, 0, ...body);
+      const lenient = { ...READ, acceptNullValues: true };
+      assert.match(dispatch(message(bytes), READ), /^invalid-value: M.a/);
+      assert.deepEqual(dispatch(message(bytes), lenient), { a: value });
+      assert.match(dispatch(message(bytes.map(() => 99)), lenient), /^invalid-value: M.a/);
     }
   });
 
