@@ -59,14 +59,15 @@ export class ClientConductor implements Agent, AnswersAgent {
     const resources = new ClientResources(context, clientId, handlers);
     const shared = { context, driver, pending, resources, handlers };
     this.commands = new ClientCommands({ ...shared, countersReader, doorbell, agent: this });
+    this.#liveness = new ClientLiveness(context, connection, countersReader, clientId);
     const listener = new DriverEventsHandler({
       ...shared,
+      liveness: this.#liveness,
       connection,
       client: this.commands,
       onClientTimeout: (id) => this.#onClientTimeout(id),
     });
     this.#events = new DriverEventsAdapter(connection.fromDriver, listener, (error) => handlers.onError(error));
-    this.#liveness = new ClientLiveness(context, connection, countersReader, clientId);
     this.clientId = clientId;
     this.handlers = handlers;
     this.#context = context;

@@ -47,6 +47,13 @@ export class ClientLiveness {
     return 1;
   }
 
+  /** Labels the heartbeat counter as soon as it exists, because the driver recognises clients of aeron-ts by that. */
+  onCounterReady(registrationId: number, counterId: number): void {
+    if (registrationId === this.#clientId && this.#heartbeat === undefined && this.#isActive(counterId)) {
+      this.#adopt(counterId);
+    }
+  }
+
   /**
    * Measures how long ago the driver's heartbeat last changed. Its timestamp cannot be compared with the current time,
    * because the system clock may have been set.
@@ -78,15 +85,19 @@ export class ClientLiveness {
       if (counterId === NULL_COUNTER_ID) {
         return;
       }
-      this.#heartbeat = new AtomicCounter(this.#connection.countersValues, counterId);
-      this.#heartbeat.setRelease(nowMs);
-      appendToLabel(this.#connection.countersMetaData, counterId, ` name=${this.#context.clientName} ${VERSION_INFO}`);
+      this.#adopt(counterId).setRelease(nowMs);
     } else if (this.#isActive(this.#heartbeat.id)) {
       this.#heartbeat.setRelease(nowMs);
     } else {
       throw new ClientTimeoutError(`unexpected close of the heartbeat counter ${this.#heartbeat.id} of this client`);
     }
     this.#timeOfLastKeepaliveNs = nowNs;
+  }
+
+  #adopt(counterId: number): AtomicCounter {
+    this.#heartbeat = new AtomicCounter(this.#connection.countersValues, counterId);
+    appendToLabel(this.#connection.countersMetaData, counterId, ` name=${this.#context.clientName} ${VERSION_INFO}`);
+    return this.#heartbeat;
   }
 
   #isActive(counterId: number): boolean {

@@ -8,6 +8,7 @@ import {
   type PublicationErrorFrame,
 } from '../protocol/internal.ts';
 import type { ClientHandlers } from './client-handlers.ts';
+import type { ClientLiveness } from './client-liveness.ts';
 import type { ClientResources } from './client-resources.ts';
 import { ConcurrentPublication } from './concurrent-publication.ts';
 import type { AeronContext } from './context.ts';
@@ -30,6 +31,7 @@ export interface DriverEventsParts {
   readonly resources: ClientResources;
   readonly handlers: ClientHandlers;
   readonly driver: DriverProxy;
+  readonly liveness: ClientLiveness;
   /** The client interface passed to new resources. */
   readonly client: PublicationClient & CounterClient;
   /** Called with the id of a client that the driver has closed because its heartbeat timed out. */
@@ -121,6 +123,7 @@ export class DriverEventsHandler implements DriverEventsListener {
     if (this.#p.pending.isActive(correlationId)) {
       this.#addCounter(correlationId, counterId, correlationId, true);
     }
+    this.#p.liveness.onCounterReady(correlationId, counterId);
     this.#p.handlers.onAvailableCounter(correlationId, counterId);
   }
 

@@ -398,6 +398,7 @@ export class FakeDriver {
     );
     counter.setRelease(this.#platform.clock.epochTimeMs());
     this.#heartbeats.set(clientId, counter);
+    this.counterReady(clientId, counter.id);
   }
 
   #transmit(type: number, length: number): void {

@@ -32,6 +32,11 @@ describe('A client of a running driver', () => {
     assert.deepEqual(world.errors, []);
   });
 
+  it('is recognisable as one of aeron-ts from its first command on', async () => {
+    const { driver, aeron } = await open();
+    assert.match(driver.counters.getCounterLabel(driver.heartbeatOf(aeron.clientId)!.id), / commit=aeron-ts$/);
+  });
+
   it('stays connected when the program does nothing', async () => {
     const { world, aeron } = await open();
     await world.pass(60 * SECOND_NS);

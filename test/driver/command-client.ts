@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { appendToLabel } from '../../src/agrona/internal.ts';
 import {
   AeronError,
   AtomicBuffer,
@@ -275,6 +276,12 @@ export class CommandClient {
     if (counterId >= 0) {
       this.setCounter(counterId, this.platform.clock.epochTimeMs());
     }
+  }
+
+  /** Adds the version text of a client library to the label of the heartbeat. */
+  identify(versionInfo: string): void {
+    const counterId = this.counters.findByTypeIdAndRegistrationId(11, this.clientId);
+    appendToLabel(this.cncFile.countersMetaDataBuffer, counterId, ` name= ${versionInfo}`);
   }
 
   /** Lets time pass while the client keeps writing its heartbeat. */

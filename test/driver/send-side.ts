@@ -457,6 +457,7 @@ export class SendSide {
       transmitBuffers: new TransmitBuffers(this.platform, 16),
       isExclusive,
       events: this.requests,
+      hasForeignPublisher: () => false,
     });
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { DestinationByIdMessageFlyweight, LogBufferDescriptor } from '../../src/protocol/internal.ts';
+import { DestinationByIdMessageFlyweight, LogBufferDescriptor, VERSION_INFO } from '../../src/protocol/internal.ts';
 import { Event, MS, SECOND, TERM_LENGTH } from './command-client.ts';
 import {
   data,
@@ -310,6 +310,7 @@ describe('a driver that sends a stream', () => {
   it('is disconnected when the port of its receiver has been closed for 10 ms without a status message', () => {
     const driver = new SteppedDriver();
     const publisher = driver.connect();
+    driver.client.identify(VERSION_INFO);
     const refuseAfter = (ns: number) => {
       driver.socket.isRefused = true;
       driver.pass(ns);
@@ -319,6 +320,28 @@ describe('a driver that sends a stream', () => {
     driver.receive(status(0));
     assert.deepEqual([SECOND, 10 * MS - 1, 1].map(refuseAfter), [true, true, false]);
   });
+
+  for (const [who, prepare] of Object.entries<(driver: SteppedDriver) => void>({
+    'a Go client': () => {},
+    'a Java client': ({ client }) => client.identify('version=1.47.4 commit=b1f3e6a2c4'),
+    'a client that shares it with a Go client': (driver) => {
+      driver.client.identify(VERSION_INFO);
+      driver.newClient().addPublication(OUTGOING, STREAM_ID);
+      driver.settle();
+    },
+  })) {
+    it(`stays connected for the connection timeout although the port is closed, for ${who}`, () => {
+      const driver = new SteppedDriver();
+      const publisher = driver.connect();
+      prepare(driver);
+      const connected = [1, SECOND, 3.9 * SECOND, 0.2 * SECOND].map((ns) => {
+        driver.socket.isRefused = true;
+        driver.pass(ns);
+        return publisher.isConnected;
+      });
+      assert.deepEqual(connected, [true, true, true, false]);
+    });
+  }
 
   it('keeps one term for retransmissions, and cleans what is older', () => {
     const driver = new SteppedDriver();

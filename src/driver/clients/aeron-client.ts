@@ -1,4 +1,5 @@
 import { type AtomicCounter, MILLISECOND_NS } from '../../agrona/internal.ts';
+import { isOwnLabel } from '../../protocol/internal.ts';
 
 /**
  * A client of the driver. It is alive as long as it updates its heartbeat counter. When the heartbeat times out, the
@@ -23,6 +24,11 @@ export class AeronClient {
 
   get heartbeatCounterId(): number {
     return this.#heartbeatTimestamp.id;
+  }
+
+  /** Whether the client is one of aeron-ts, which adds its version to the label of its heartbeat counter. */
+  get isOwn(): boolean {
+    return isOwnLabel(this.#heartbeatTimestamp.label() ?? '');
   }
 
   /** Whether the client was closed or timed out at the last `check`. */

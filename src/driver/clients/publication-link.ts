@@ -27,6 +27,10 @@ export class PublicationLink {
     publication.incRef();
   }
 
+  isTo(publication: LinkedPublication): boolean {
+    return this.#publication === publication;
+  }
+
   revoke(): void {
     this.#publication.revoke();
   }

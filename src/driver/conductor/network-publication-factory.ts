@@ -63,7 +63,7 @@ export class NetworkPublicationFactory {
     const scope = scopeOf(command, params);
     const { sessionId, termLength, mtuLength } = params;
     const stream = { channel: command.channel, streamId: command.streamId, sessionId, termLength, mtuLength };
-    const publication = makeOrClose((own) => {
+    const publication: NetworkPublication = makeOrClose((own) => {
       const flowControl = own(newCustomFlowControl(ctx, udpChannel, stream) ?? this.#newFlowControl(udpChannel, scope));
       return new NetworkPublication({
         registrationId: command.correlationId,
@@ -79,6 +79,8 @@ export class NetworkPublicationFactory {
         transmitBuffers: this.#transmitBuffers,
         isExclusive: spec.isExclusive,
         events: ctx.requests,
+        hasForeignPublisher: () =>
+          resources.publicationLinks.some((link) => link.isTo(publication) && !link.client.isOwn),
       });
     });
     endpoint.incRef();

@@ -206,8 +206,8 @@ export class SendChannelEndpoint extends UdpChannelTransport {
   }
 
   /**
-   * Disconnects all publications when the receiver's host has reported that its port is closed, as after its process
-   * was killed. Upstream waits for `publicationConnectionTimeoutNs`.
+   * Disconnects the publications of aeron-ts clients when the receiver's host has reported that its port is closed, as
+   * after its process was killed. Upstream waits for `publicationConnectionTimeoutNs`.
    */
   checkRefusal(): void {
     if (this.sendSocket?.takeRefusal() === true) {

@@ -93,6 +93,11 @@ export interface StreamSenderOptions {
   readonly spies: Subscribers;
   /** Returns whether all data was sent, and a hint will announce the next. */
   readonly isDrained: () => boolean;
+  /**
+   * Returns whether a client of another implementation publishes. A closed port then does not disconnect the stream,
+   * because such clients rely on upstream's timeout: Go's cluster client stops listening for a new leader without it.
+   */
+  readonly hasForeignPublisher: () => boolean;
 }
 
 /**
@@ -134,6 +139,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
   private readonly events: PublicationEvents;
   private readonly spies: Subscribers;
   private readonly isDrained: () => boolean;
+  private readonly hasForeignPublisher: () => boolean;
   private readonly senderPosition: AtomicCounter;
   private readonly senderLimit: AtomicCounter;
   private readonly senderBpe: AtomicCounter;
@@ -188,6 +194,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     this.events = options.events;
     this.spies = options.spies;
     this.isDrained = options.isDrained;
+    this.hasForeignPublisher = options.hasForeignPublisher;
     this.senderPosition = options.senderPosition;
     this.senderLimit = options.senderLimit;
     this.senderBpe = options.senderBpe;
@@ -437,7 +444,7 @@ export class StreamSender implements ControlFrameSink, RetransmitSender {
     const nowNs = this.nanoClock.nanoTime();
     if (this.timeOfLastStatusMessageNs >= this.timeOfRefusalNs) {
       this.timeOfRefusalNs = nowNs;
-    } else if (nowNs - this.timeOfRefusalNs >= REFUSAL_TIMEOUT_NS) {
+    } else if (this.hasReceivers && nowNs - this.timeOfRefusalNs >= REFUSAL_TIMEOUT_NS && !this.hasForeignPublisher()) {
       this.livenessTracker.clear();
       this.hasReceivers = false;
     }
