@@ -106,6 +106,14 @@
 
   <!-- Id 2 was a request to connect without credentials; it is no longer used. -->
 
+  <sbe:message name="ConnectRequest" id="2" description="Opens a control session without credentials; sent by the Go port">
+    <field name="correlationId" id="1" type="correlationId_t"/>
+    <field name="responseStreamId" id="2" type="int32" description="Stream id for responses"/>
+    <field name="version" id="3" type="version_t" presence="optional" sinceVersion="2"
+           description="Protocol version of the client"/>
+    <data name="responseChannel" id="4" type="varAsciiEncoding" description="Channel for responses"/>
+  </sbe:message>
+
   <sbe:message name="CloseSessionRequest" id="3" description="Closes a control session">
     <field name="controlSessionId" id="1" type="controlSessionId_t"/>
   </sbe:message>

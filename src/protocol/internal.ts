@@ -130,4 +130,5 @@ export * as TermGapScanner from './term-gap-scanner.ts';
 export * as TermRebuilder from './term-rebuilder.ts';
 export * as TermScanner from './term-scanner.ts';
 export * as TermUnblocker from './term-unblocker.ts';
+export { UnknownTemplates } from './unknown-templates.ts';
 export { AERON_SEMANTIC_VERSION, AERON_VERSION, isOwnLabel, VERSION_INFO } from './version.ts';

@@ -19,15 +19,13 @@ const SCHEMAS = [
   ['node-state', 'aeron-cluster-node-state-codecs', nodeState],
 ] as const;
 
-/** The schema versions of each Aeron version, and messages that the latest version has removed. */
+/** The schema versions of each Aeron version. */
 const WRITTEN_BY = {
   '1.51.0': {
     versions: { archive: 13, 'archive-mark': 2, cluster: 16, 'cluster-mark': 2, 'node-state': 10 },
-    gone: ['ConnectRequest', 'ConnectRequest'],
   },
   '1.44.1': {
     versions: { archive: 9, 'archive-mark': 1, cluster: 12, 'cluster-mark': 1, 'node-state': 10 },
-    gone: ['ConnectRequest', 'ConnectRequest'],
   },
 } as const;
 
@@ -59,7 +57,7 @@ function fromTheFuture(bytes: Uint8Array, headerLength: number, blockLength: num
   return longer;
 }
 
-for (const [aeron, { versions, gone }] of Object.entries(WRITTEN_BY)) {
+for (const [aeron, { versions }] of Object.entries(WRITTEN_BY)) {
   describe(`the flyweights of schemas/ and messages written by Aeron ${aeron}`, () => {
     const missing: string[] = [];
     for (const [name, schemaFile, module] of SCHEMAS as ReadonlyArray<
@@ -157,8 +155,8 @@ for (const [aeron, { versions, gone }] of Object.entries(WRITTEN_BY)) {
       });
     }
 
-    it('include every message that exists in the current schema', () => {
-      assert.deepEqual(missing, gone);
+    it('include every message that was written', () => {
+      assert.deepEqual(missing, []);
     });
   });
 }

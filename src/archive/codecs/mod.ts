@@ -1,6 +1,7 @@
 // Generated from its schema by `npm run generate`; changes belong there.
 export * from './types.ts';
 export * from './control-response.ts';
+export * from './connect-request.ts';
 export * from './close-session-request.ts';
 export * from './auth-connect-request.ts';
 export * from './challenge.ts';

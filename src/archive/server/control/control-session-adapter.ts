@@ -1,12 +1,14 @@
 import { type AuthorisationService, type ErrorHandler, SemanticVersion } from '../../../agrona/internal.ts';
 import { FragmentAssembler, type Header, type Image, type Subscription } from '../../../client/internal.ts';
 import type { ArchiveEventLog } from '../../../events/mod.ts';
+import { UnknownTemplates } from '../../../protocol/internal.ts';
 import { type SbeBuffer, sbeBuffer } from '../../../sbe/mod.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../client/mod.ts';
 import {
   AuthConnectRequestDecoder,
   ChallengeResponseDecoder,
   CloseSessionRequestDecoder,
+  ConnectRequestDecoder,
   MessageHeaderDecoder,
 } from '../../codecs/mod.ts';
 import {
@@ -56,13 +58,14 @@ export class ControlSessionAdapter {
   private readonly options: ControlSessionAdapterOptions;
   private readonly sessions = new Map<WireInteger, ControlSession>();
   private readonly header = new MessageHeaderDecoder();
-  private readonly connectRequest = new AuthConnectRequestDecoder();
+  private readonly unknownTemplates: UnknownTemplates;
   private readonly challengeResponse = new ChallengeResponseDecoder();
   private readonly controlAssembler = new FragmentAssembler((...fragment) => this.onFragment(...fragment));
   private readonly localControlAssembler = new FragmentAssembler((...fragment) => this.onFragment(...fragment));
 
   constructor(options: ControlSessionAdapterOptions) {
     this.options = options;
+    this.unknownTemplates = new UnknownTemplates('ARCHIVE_EVENT', 'controlChannel', options.errorHandler);
   }
 
   poll(): number {
@@ -131,7 +134,10 @@ export class ControlSessionAdapter {
     }
     switch (templateId) {
       case AuthConnectRequestDecoder.TEMPLATE_ID:
-        this.onConnect(message, image);
+        this.onConnect(this.wrap(new AuthConnectRequestDecoder(), message), message, image);
+        break;
+      case ConnectRequestDecoder.TEMPLATE_ID:
+        this.onConnect(this.wrap(new ConnectRequestDecoder(), message), message, image);
         break;
       case CloseSessionRequestDecoder.TEMPLATE_ID:
         this.onClose(message, image);
@@ -144,16 +150,21 @@ export class ControlSessionAdapter {
     }
   }
 
-  private onConnect(message: SbeBuffer, image: Image): void {
-    const request = this.wrap(this.connectRequest, message);
+  /** The authenticator decides about both kinds of request. For the one without credentials, it gets empty ones. */
+  private onConnect(
+    request: AuthConnectRequestDecoder | ConnectRequestDecoder,
+    message: SbeBuffer,
+    image: Image,
+  ): void {
     const correlationId = readInteger(message, HEADER_LENGTH);
     const responseStreamId = request.responseStreamId();
     const version = request.version();
     const responseChannel = request.responseChannel();
-    const encodedCredentials = readBytes(message, request.encodedCredentialsLength(), (target) =>
-      request.getEncodedCredentials(target),
-    );
-    const clientInfo = request.clientInfo();
+    const hasCredentials = request instanceof AuthConnectRequestDecoder;
+    const encodedCredentials = hasCredentials
+      ? readBytes(message, request.encodedCredentialsLength(), (target) => request.getEncodedCredentials(target))
+      : new Uint8Array(0);
+    const clientInfo = hasCredentials ? request.clientInfo() : '';
     const session = this.options.connect({
       image,
       correlationId,
@@ -188,6 +199,7 @@ export class ControlSessionAdapter {
   private onRequest(templateId: number, message: SbeBuffer, image: Image): void {
     const request = this.options.requests.decode(templateId, this.header, message, image);
     if (request === undefined) {
+      this.unknownTemplates.onMessage(templateId, image.sourceIdentity);
       return;
     }
     const { controlSessionId, correlationId, delegate } = request;

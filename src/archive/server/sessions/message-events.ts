@@ -7,6 +7,7 @@ import {
   BooleanType,
   BoundedReplayRequestDecoder,
   CloseSessionRequestDecoder,
+  ConnectRequestDecoder,
   ControlResponseCode,
   ControlResponseDecoder,
   DeleteDetachedSegmentsRequestDecoder,
@@ -71,6 +72,7 @@ const REPLAY = ['replayStreamId', 'replayChannel'] as const;
 
 /** The events of messages by their template ids. Upstream: `ArchiveControlBinaryRenderer`. */
 const EVENTS: ReadonlyMap<number, MessageEvent> = new Map([
+  event('CMD_IN_CONNECT', ConnectRequestDecoder, ['correlationId', 'responseStreamId', 'version', 'responseChannel']),
   event('CMD_IN_AUTH_CONNECT', AuthConnectRequestDecoder, [
     'correlationId',
     'responseStreamId',
