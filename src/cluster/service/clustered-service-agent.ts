@@ -110,6 +110,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
     this.serviceAdapter = new ServiceAdapter(
       block(Adding.subscription(aeron, controlChannel, serviceStreamId), idleStrategy),
       this,
+      resources.errorHandler,
     );
     this.cluster = new ServiceCluster(
       options,

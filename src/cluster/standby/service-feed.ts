@@ -79,7 +79,7 @@ export class ServiceFeed {
         report(new ClusterEvent(`the standby still waits for the start of the services ${ids.join(', ')}`)),
       onLateJoin: () => {},
     });
-    const adapter = new ConsensusModuleAdapter(subscription, this.#newListener(services));
+    const adapter = new ConsensusModuleAdapter(subscription, this.#newListener(services), report);
     const feeding = this.#feed(services);
     for (let hasServices = false; !hasServices || publication.isConnected; hasServices ||= publication.isConnected) {
       yield adapter.poll() + (feeding.next().value ?? 0);

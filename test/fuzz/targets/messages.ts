@@ -63,7 +63,7 @@ const ingress: Target = {
   name: 'ingress',
   examples,
   read(input) {
-    const adapter = new IngressAdapter(listener<IngressListener>(), 10);
+    const adapter = new IngressAdapter(listener<IngressListener>(), 10, () => {});
     adapter.connect(streamOf<Subscription>(input), undefined);
     adapter.poll();
   },
@@ -73,7 +73,7 @@ const consensus: Target = {
   name: 'consensus-messages',
   examples,
   read(input) {
-    new ConsensusAdapter(streamOf<Subscription>(input), listener<ConsensusListener>()).poll();
+    new ConsensusAdapter(streamOf<Subscription>(input), listener<ConsensusListener>(), () => {}).poll();
   },
 };
 
@@ -81,7 +81,7 @@ const services: Target = {
   name: 'messages-of-services',
   examples,
   read(input) {
-    new ConsensusModuleAdapter(streamOf<Subscription>(input), listener<ServiceListener>()).poll();
+    new ConsensusModuleAdapter(streamOf<Subscription>(input), listener<ServiceListener>(), () => {}).poll();
   },
 };
 

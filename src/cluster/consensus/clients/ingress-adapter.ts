@@ -1,10 +1,11 @@
-import type { AtomicBuffer } from '../../../agrona/internal.ts';
+import type { AtomicBuffer, ErrorHandler } from '../../../agrona/internal.ts';
 import {
   ControlledFragmentAction,
   ControlledFragmentAssembler,
   type Header,
   type Subscription,
 } from '../../../client/internal.ts';
+import { UnknownTemplates } from '../../../protocol/internal.ts';
 import { type SbeBuffer, sbeBuffer } from '../../../sbe/mod.ts';
 import {
   AdminRequestDecoder,
@@ -82,6 +83,7 @@ export interface IngressListener {
 export class IngressAdapter {
   readonly #listener: IngressListener;
   readonly #fragmentLimit: number;
+  readonly #unknown: UnknownTemplates;
   readonly #header = new MessageHeaderDecoder();
   readonly #connect = new SessionConnectRequestDecoder();
   readonly #challengeResponse = new ChallengeResponseDecoder();
@@ -91,7 +93,8 @@ export class IngressAdapter {
   #subscription: Subscription | undefined;
   #ipcSubscription: Subscription | undefined;
 
-  constructor(listener: IngressListener, fragmentLimit: number) {
+  constructor(listener: IngressListener, fragmentLimit: number, report: ErrorHandler) {
+    this.#unknown = new UnknownTemplates('CLUSTER_EVENT', 'ingressChannel', report);
     this.#listener = listener;
     this.#fragmentLimit = fragmentLimit;
     this.#udpAssembler = new ControlledFragmentAssembler(this.#onMessage);
@@ -163,7 +166,7 @@ export class IngressAdapter {
         header,
       );
     }
-    let tell: (() => void) | undefined;
+    let tell: () => void;
     try {
       // The lengths in a client's message cannot be trusted. With this buffer, reading beyond the end of the message
       // throws.
@@ -172,15 +175,12 @@ export class IngressAdapter {
       this.#listener.onMalformedIngress(error, header);
       return CONTINUE;
     }
-    tell?.();
+    tell();
     return CONTINUE;
   };
 
-  /**
-   * Returns a function that passes the request to the listener; undefined for a message that the listener does not
-   * need.
-   */
-  #decodeRequest(request: SbeBuffer, header: Header): (() => void) | undefined {
+  /** Returns a function that passes the request to the listener. */
+  #decodeRequest(request: SbeBuffer, header: Header): () => void {
     const listener = this.#listener;
     const blockLength = this.#header.blockLength();
     const version = this.#header.version();
@@ -242,7 +242,7 @@ export class IngressAdapter {
         return () => listener.onAdminRequest(adminRequest);
       }
       default:
-        return undefined;
+        return () => this.#unknown.onMessage(this.#header.templateId(), header.image?.sourceIdentity);
     }
   }
 }

@@ -1,17 +1,22 @@
-import { type AtomicBuffer, NULL_VALUE } from '../../../agrona/internal.ts';
+import { type AtomicBuffer, type ErrorHandler, NULL_VALUE } from '../../../agrona/internal.ts';
 import { FragmentAssembler, type Header, type Subscription } from '../../../client/internal.ts';
+import { UnknownTemplates } from '../../../protocol/internal.ts';
 import { type SbeBuffer, sbeBuffer } from '../../../sbe/mod.ts';
 import {
   AppendPositionDecoder,
   BackupQueryDecoder,
+  BackupResponseDecoder,
   BooleanType,
   CanvassPositionDecoder,
   CatchupPositionDecoder,
+  ChallengeDecoder,
   ChallengeResponseDecoder,
   ChangeRequestDecoder,
+  ChangeResponseDecoder,
   CommitPositionDecoder,
   ExtensionFailuresDecoder,
   HeartbeatRequestDecoder,
+  HeartbeatResponseDecoder,
   HelloDecoder,
   HelloKind,
   LeaderCheckDecoder,
@@ -23,6 +28,8 @@ import {
   MessageHeaderDecoder,
   NewLeadershipTermDecoder,
   RequestVoteDecoder,
+  SessionEventDecoder,
+  StampCarrierDecoder,
   StandbySnapshotDecoder,
   StopCatchupDecoder,
   StopNoticeDecoder,
@@ -109,13 +116,15 @@ export interface ConsensusListener {
 export class ConsensusAdapter {
   readonly #subscription: Subscription;
   readonly #listener: ConsensusListener;
+  readonly #unknown: UnknownTemplates;
   readonly #header = new MessageHeaderDecoder();
   readonly #appendPosition = new AppendPositionDecoder();
   readonly #commitPosition = new CommitPositionDecoder();
   readonly #leaderCheck = new LeaderCheckDecoder();
   readonly #assembler: FragmentAssembler;
 
-  constructor(subscription: Subscription, listener: ConsensusListener) {
+  constructor(subscription: Subscription, listener: ConsensusListener, report: ErrorHandler) {
+    this.#unknown = new UnknownTemplates('CLUSTER_EVENT', 'consensusChannel', report);
     this.#subscription = subscription;
     this.#listener = listener;
     this.#assembler = new FragmentAssembler((buffer, offset, length, header) =>
@@ -412,8 +421,16 @@ export class ConsensusAdapter {
         );
         return () => listener.onConsensusChallengeResponse(correlationId, credentials, header);
       }
-      default:
+      // The first has only a trailer. The others are late responses to a member that has copied data before its start.
+      case StampCarrierDecoder.TEMPLATE_ID:
+      case BackupResponseDecoder.TEMPLATE_ID:
+      case ChallengeDecoder.TEMPLATE_ID:
+      case ChangeResponseDecoder.TEMPLATE_ID:
+      case HeartbeatResponseDecoder.TEMPLATE_ID:
+      case SessionEventDecoder.TEMPLATE_ID:
         return undefined;
+      default:
+        return () => this.#unknown.onMessage(this.#header.templateId(), header.image?.sourceIdentity);
     }
   }
 }

@@ -1,5 +1,11 @@
-import type { AtomicBuffer } from '../../../agrona/internal.ts';
-import { ControlledFragmentAction, ControlledFragmentAssembler, type Subscription } from '../../../client/internal.ts';
+import type { AtomicBuffer, ErrorHandler } from '../../../agrona/internal.ts';
+import {
+  ControlledFragmentAction,
+  ControlledFragmentAssembler,
+  type Header,
+  type Subscription,
+} from '../../../client/internal.ts';
+import { UnknownTemplates } from '../../../protocol/internal.ts';
 import {
   AcceptReadsDecoder,
   BooleanType,
@@ -68,14 +74,16 @@ export interface ServiceListener {
 export class ConsensusModuleAdapter {
   readonly #subscription: Subscription;
   readonly #listener: ServiceListener;
+  readonly #unknown: UnknownTemplates;
   readonly #header = new MessageHeaderDecoder();
   readonly #assembler: ControlledFragmentAssembler;
 
-  constructor(subscription: Subscription, listener: ServiceListener) {
+  constructor(subscription: Subscription, listener: ServiceListener, report: ErrorHandler) {
+    this.#unknown = new UnknownTemplates('CLUSTER_EVENT', 'controlChannel', report);
     this.#subscription = subscription;
     this.#listener = listener;
-    this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) =>
-      this.#onMessage(buffer, offset, length),
+    this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, frame) =>
+      this.#onMessage(buffer, offset, length, frame),
     );
   }
 
@@ -88,7 +96,7 @@ export class ConsensusModuleAdapter {
     this.#subscription.close();
   }
 
-  #onMessage(buffer: AtomicBuffer, offset: number, length: number): ControlledFragmentAction {
+  #onMessage(buffer: AtomicBuffer, offset: number, length: number, frame: Header): ControlledFragmentAction {
     const header = this.#header.wrap(buffer, offset);
     if (header.schemaId() !== SessionMessageHeaderDecoder.SCHEMA_ID) {
       throw new ClusterError(
@@ -169,6 +177,7 @@ export class ConsensusModuleAdapter {
         );
         return CONTINUE;
       default:
+        this.#unknown.onMessage(header.templateId(), frame.image?.sourceIdentity);
         return CONTINUE;
     }
   }

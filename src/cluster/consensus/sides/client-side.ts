@@ -74,7 +74,7 @@ export class ClientSide {
       controlToggle: counters.controlToggle,
     });
     this.#handler = handler;
-    this.#adapter = new IngressAdapter(handler, context.ingressFragmentLimit);
+    this.#adapter = new IngressAdapter(handler, context.ingressFragmentLimit, base.report);
     this.ingress = new IngressChannels(aeron, context, this.#adapter, (image) => handler.onUnavailableImage(image));
   }
 

@@ -156,6 +156,7 @@ export class LogSide {
         sessions,
         snapshots,
       }),
+      report,
     );
     this.handler = new LogHandler({ ...base, replicated, offers, sessions, snapshots, compatibility, failures });
     this.log = new MemberLog({

@@ -132,6 +132,7 @@ export class PeerSide {
         addresses: this.addresses,
         backups: this.#backups,
       }),
+      base.report,
     );
     roster.watch(() => {
       const { invited, peers, voters } = roster;

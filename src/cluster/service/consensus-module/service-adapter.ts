@@ -1,8 +1,12 @@
-import { AeronError, type AtomicBuffer } from '../../../agrona/internal.ts';
-import { FragmentAssembler, type Subscription } from '../../../client/internal.ts';
+import { AeronError, type AtomicBuffer, type ErrorHandler } from '../../../agrona/internal.ts';
+import { FragmentAssembler, type Header, type Subscription } from '../../../client/internal.ts';
+import { UnknownTemplates } from '../../../protocol/internal.ts';
 import { sbeBuffer } from '../../../sbe/mod.ts';
 import {
   BooleanType,
+  ChangeResponseDecoder,
+  ClusterMembersExtendedResponseDecoder,
+  ClusterMembersResponseDecoder,
   JoinLogDecoder,
   MemberSumsDecoder,
   MessageHeaderDecoder,
@@ -44,17 +48,19 @@ export interface ConsensusModuleListener {
 export class ServiceAdapter {
   private readonly subscription: Subscription;
   private readonly listener: ConsensusModuleListener;
+  private readonly unknown: UnknownTemplates;
   private readonly messageHeader = new MessageHeaderDecoder();
   private readonly joinLogDecoder = new JoinLogDecoder();
   private readonly requestServiceAckDecoder = new RequestServiceAckDecoder();
   private readonly terminationPositionDecoder = new ServiceTerminationPositionDecoder();
   private readonly readHeaderDecoder = new ReadHeaderDecoder();
   private readonly readsConfirmedDecoder = new ReadsConfirmedDecoder();
-  private readonly assembler = new FragmentAssembler((buffer, offset, length) =>
-    this.onMessage(buffer, offset, length),
+  private readonly assembler = new FragmentAssembler((buffer, offset, length, frame) =>
+    this.onMessage(buffer, offset, length, frame),
   );
 
-  constructor(subscription: Subscription, listener: ConsensusModuleListener) {
+  constructor(subscription: Subscription, listener: ConsensusModuleListener, report: ErrorHandler) {
+    this.unknown = new UnknownTemplates('CLUSTER_EVENT', 'controlChannel', report);
     this.subscription = subscription;
     this.listener = listener;
   }
@@ -75,7 +81,7 @@ export class ServiceAdapter {
     this.subscription.close();
   }
 
-  private onMessage(buffer: AtomicBuffer, offset: number, length: number): void {
+  private onMessage(buffer: AtomicBuffer, offset: number, length: number, frame: Header): void {
     // The buffer ends where the message ends, so that reading beyond it throws.
     const message = sbeBuffer(buffer.u8.subarray(offset, offset + length));
     const header = this.messageHeader.wrap(message, 0);
@@ -112,7 +118,15 @@ export class ServiceAdapter {
       case RequestServiceAckDecoder.TEMPLATE_ID: {
         const decoder = this.requestServiceAckDecoder.wrap(message, bodyOffset, blockLength, version);
         this.listener.onRequestServiceAck(decoder.logPosition());
+        break;
       }
+      // Tools get their responses on the stream of the services.
+      case ClusterMembersResponseDecoder.TEMPLATE_ID:
+      case ClusterMembersExtendedResponseDecoder.TEMPLATE_ID:
+      case ChangeResponseDecoder.TEMPLATE_ID:
+        break;
+      default:
+        this.unknown.onMessage(header.templateId(), frame.image?.sourceIdentity);
     }
   }
 }

@@ -83,7 +83,7 @@ function heard(bytes: Uint8Array): unknown[] {
   const term = AtomicBuffer.allocate(32 + bytes.length + 64);
   term.u8.set(bytes, 32);
   const poll = (handler: FragmentHandler) => handler(term, 32, bytes.length, HEADER);
-  new ConsensusAdapter({ poll } as unknown as Subscription, listener).poll();
+  new ConsensusAdapter({ poll } as unknown as Subscription, listener, () => {}).poll();
   return calls;
 }
 
@@ -185,7 +185,7 @@ describe('a message to another member', () => {
 
   it('is read with at most 255 others in a duty cycle, until the channel is closed', (t) => {
     const subscription = { poll: (_: unknown, limit: number) => limit, close: t.mock.fn() };
-    const adapter = new ConsensusAdapter(subscription as unknown as Subscription, {} as ConsensusListener);
+    const adapter = new ConsensusAdapter(subscription as unknown as Subscription, {} as ConsensusListener, () => {});
     assert.equal(adapter.poll(), 256);
     adapter.close();
     assert.equal(subscription.close.mock.callCount(), 1);

@@ -204,7 +204,7 @@ describe('consensus messages', () => {
         assert.equal(publisher.send(captured.publication, sent), true);
         const heard = new Heard();
         const { message: bytes } = captured;
-        new ConsensusAdapter(subscriptionTo(bytes, 32, bytes.capacity - 32), heard).poll();
+        new ConsensusAdapter(subscriptionTo(bytes, 32, bytes.capacity - 32), heard, () => {}).poll();
         assert.deepEqual(heard.messages, [{ ...sent }]);
         assert.deepEqual(heard.leaders, sent.type === 'newLeadershipTerm' ? [`${2n ** 62n} 258`] : []);
       }),
@@ -219,7 +219,7 @@ describe('consensus messages', () => {
         const { message: bytes } = captured;
         const heard = new Heard();
         const length = Math.max(0, bytes.capacity - 32 - missing);
-        new ConsensusAdapter(subscriptionTo(bytes, 32, length), heard).poll();
+        new ConsensusAdapter(subscriptionTo(bytes, 32, length), heard, () => {}).poll();
         assert.deepEqual(heard.messages, []);
         assert.equal(heard.malformed.length, 1);
       }),
@@ -240,7 +240,7 @@ describe('consensus messages', () => {
       const hello = new HelloEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
       hello.memberId(memberId).endpoints(endpoints).members(list);
       const heard = new Heard();
-      new ConsensusAdapter(subscriptionTo(buffer, 0, 8 + hello.encodedLength()), heard).poll();
+      new ConsensusAdapter(subscriptionTo(buffer, 0, 8 + hello.encodedLength()), heard, () => {}).poll();
       return heard.malformed.length;
     });
     assert.deepEqual(malformed, [0, 1, 1]);
@@ -252,7 +252,7 @@ describe('consensus messages', () => {
       const buffer = AtomicBuffer.allocate(128);
       const length = MessageHeaderEncoder.ENCODED_LENGTH + encode(buffer).encodedLength();
       const heard = new Heard();
-      new ConsensusAdapter(subscriptionTo(buffer, 0, length), heard).poll();
+      new ConsensusAdapter(subscriptionTo(buffer, 0, length), heard, () => {}).poll();
       assert.equal(heard.messages.length, 1);
       return heard.extra;
     };
@@ -277,7 +277,7 @@ describe('consensus messages', () => {
       fc.property(hostileBytes, fc.nat(130), (bytes, cut) => {
         const heard = new Heard();
         const length = Math.min(bytes.capacity, cut);
-        new ConsensusAdapter(subscriptionTo(bytes, 0, length), heard).poll();
+        new ConsensusAdapter(subscriptionTo(bytes, 0, length), heard, () => {}).poll();
         assert(heard.messages.length + heard.malformed.length + heard.requests <= 1);
       }),
     );
@@ -306,7 +306,7 @@ describe('ingress messages', () => {
           onAdminRequest: tell,
           onMalformedIngress: tell,
         };
-        const adapter = new IngressAdapter(listener, 1);
+        const adapter = new IngressAdapter(listener, 1, () => {});
         adapter.connect(subscriptionTo(bytes, 0, Math.min(bytes.capacity, cut)), undefined);
         adapter.poll();
         assert(told <= 1);
@@ -339,7 +339,7 @@ describe('ingress messages', () => {
       const listener = new Proxy({} as IngressListener, {
         get: (_, name) => () => void heard.push(String(name)),
       });
-      const adapter = new IngressAdapter(listener, 1);
+      const adapter = new IngressAdapter(listener, 1, () => {});
       adapter.connect(subscriptionTo(buffer, 0, length), undefined);
       adapter.poll();
       assert.equal(heard.shift(), 'onPoll');
@@ -380,7 +380,7 @@ describe('ingress messages', () => {
       () => message.wrapAndApplyHeader(buffer, 0, header).leadershipTermId(1).clusterSessionId(2n).encodedLength(),
     ];
     for (const encode of encoded) {
-      const adapter = new IngressAdapter(listener, 1);
+      const adapter = new IngressAdapter(listener, 1, () => {});
       adapter.connect(subscriptionTo(buffer, 0, 8 + encode()), undefined);
       assert.throws(() => adapter.poll(), logFull);
     }
