@@ -150,6 +150,15 @@ const KINDS: readonly Kind[] = [
     lasts: (message) => message.member.isRunning === true && keepsOut(message),
   },
   {
+    cause: 'late snapshot',
+    pattern: /service=(\S+) has not finished its snapshot/,
+    explain: ([, serviceId], who) => `a snapshot of ${who} is waiting for its service ${serviceId}`,
+    advice:
+      'Commands wait meanwhile. Unless the service is still writing a large state, see its output and error log, fix the ' +
+      'cause, and restart the member.',
+    lasts: (message) => isRepeated(message) && message.member.view!.state === 'SNAPSHOT',
+  },
+  {
     cause: 'slow service',
     isCounted: true,
     isOfService: true,

@@ -61,6 +61,7 @@ export const RULES: readonly Rule[] = [
   { cause: 'slow service', severity: 'warning', inCluster: findSlowServices },
   { cause: 'paused process', severity: 'error', inCluster: findPauses },
   { cause: 'late service', severity: 'error', inCluster: findLateServices },
+  { cause: 'late snapshot', severity: 'error' },
   { cause: 'ended member', severity: 'error', inCluster: findEndedMembers },
   { cause: 'ended component', severity: 'error', onMachine: findEndedComponents },
   { cause: 'unreachable member', severity: 'warning', isNote: true, inCluster: findUnreachableMembers },

@@ -393,6 +393,22 @@ export const REMEDIES: readonly Remedy[] = [
     },
   ],
   [
+    'late snapshot',
+    healthy({
+      isOneLoop: false,
+      variables: { AERON_CLIENT_LIVENESS_TIMEOUT: '100s', AERON_PUBLICATION_UNBLOCK_TIMEOUT: '200s' },
+    }),
+    async ({ cluster, members: [leader, follower] }) => {
+      follower.pauseComponent('service-0');
+      cluster.tool(leader, 'snapshot');
+      await cluster.shows(
+        new RegExp(`^A snapshot of member ${follower.id} is waiting for its service 0\\.$`),
+        /fix the cause, and restart the member/,
+      );
+      cluster.restart(follower);
+    },
+  ],
+  [
     'ended member',
     healthy(),
     async ({ cluster, members: [leader] }) => {

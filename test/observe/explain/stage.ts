@@ -17,6 +17,7 @@ export const EVENT_LOG = '/dev/shm/events.log';
 
 interface StageOptions extends Pick<WorldOptions, 'links'> {
   readonly fileSyncLevel?: number;
+  readonly isOneLoop?: boolean;
   readonly variables?: Readonly<Record<string, string>>;
   /** What the list of members says about the addresses, for each member; by default the truth. */
   readonly addressesOf?: (memberId: number) => readonly string[];
@@ -36,7 +37,7 @@ export class Stage {
   #clients = 0;
 
   constructor(options: StageOptions = {}) {
-    const { fileSyncLevel = 0, links } = options;
+    const { fileSyncLevel = 0, isOneLoop = true, links } = options;
     const current = () => this.options;
     this.options = options;
     this.world = new SimulatedWorld({ seed: 5, idleNs: IDLE_NS, ...(links === undefined ? {} : { links }) });
@@ -44,6 +45,7 @@ export class Stage {
       const host = this.world.host(`member-${id}`, { addresses: [address] });
       return new SimulatedMember(host, {
         id,
+        isOneLoop,
         get variables() {
           return { AERON_EVENT_CLUSTER_LOG: 'all', AERON_EVENT_LOG_FILENAME: EVENT_LOG, ...current().variables };
         },

@@ -85,6 +85,11 @@ export class Services {
     return this.#acks.add(serviceId, ack);
   }
 
+  /** The ids of the services that have not acked the current request. */
+  get missing(): readonly number[] {
+    return this.#acks.missing;
+  }
+
   /** See `ServiceAcks.ignore`. */
   ignoreAcks(logPosition: number, onAck: (ack: ServiceAck) => void): void {
     this.#acks.ignore(logPosition, onAck);

@@ -21,6 +21,7 @@ import { LateServices } from '../services/late-services.ts';
 import { replayProgress } from '../services/replay-progress.ts';
 import { ServiceProxy } from '../services/service-proxy.ts';
 import { Services } from '../services/services.ts';
+import { LateSnapshots } from '../snapshots/late-snapshots.ts';
 import { discardSnapshots, recordSnapshot } from '../snapshots/record-snapshot.ts';
 import { SnapshotRecording } from '../snapshots/snapshot-recording.ts';
 import { SnapshotTaker } from '../snapshots/snapshot-taker.ts';
@@ -70,6 +71,7 @@ export class LogSide {
   readonly #commitPosition: AtomicCounter;
   readonly #proxy: ServiceProxy;
   readonly #snapshotWait: SnapshotWait;
+  readonly #lateSnapshots: LateSnapshots;
   readonly #consensusModuleAdapter: ConsensusModuleAdapter;
 
   constructor(base: MemberBase, resources: Resources, connections: MemberConnections, parts: LogSideParts) {
@@ -171,6 +173,7 @@ export class LogSide {
       procedures,
     });
     this.#snapshotWait = new SnapshotWait(core, this.log);
+    this.#lateSnapshots = new LateSnapshots(services, serviceLog, report);
   }
 
   /** Reads the messages of services. */
@@ -193,6 +196,7 @@ export class LogSide {
         step({ type: 'logImageClosed', isEndOfStream: log.adapter.isEndOfStream });
       }
     }
+    this.#lateSnapshots.check(nowNs, this.snapshots.awaitsServices);
     // After the log was read, so that the core finds the member active.
     if (this.snapshots.canSkip && this.#snapshotWait.holdsCluster(nowNs)) {
       this.snapshots.skip();

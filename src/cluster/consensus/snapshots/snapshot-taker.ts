@@ -109,8 +109,12 @@ export class SnapshotTaker {
     this.#skippablePosition = logPosition;
   }
 
+  get awaitsServices(): boolean {
+    return this.#p.state.is(ConsensusModuleState.SNAPSHOT) && !this.#isAcked;
+  }
+
   get canSkip(): boolean {
-    return this.#p.state.is(ConsensusModuleState.SNAPSHOT) && !this.#isAcked && this.#skippablePosition !== NULL_VALUE;
+    return this.awaitsServices && this.#skippablePosition !== NULL_VALUE;
   }
 
   /** Continues without this snapshot. The services still take theirs, whose recordings are then deleted. */
