@@ -199,7 +199,7 @@ describe('connecting to an archive fails', () => {
     polled.close();
     assert.throws(() => polled.poll(), { code: 'CANCELLED' });
     await world.world.settleUntil(() => false, SECOND_NS);
-    assert.deepEqual(world.driver.logFiles(), []);
+    await world.until(() => world.driver.logFiles().length === 0);
   });
 
   it('when a blocking call would stop the event loop that runs its Aeron client', async () => {

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { AtomicBuffer, type AuthenticatorSupplier, SemanticVersion } from '../../src/agrona/mod.ts';
 import { ArchiveErrorCode, ArchiveProxy } from '../../src/archive/client/mod.ts';
 import { ControlResponseCode, ControlResponseDecoder, MessageHeaderDecoder } from '../../src/archive/codecs/mod.ts';
+import { CommandClient, Event } from '../driver/command-client.ts';
 import { ArchiveWorld, IPC, SECOND_NS } from './archive-world.ts';
 
 const CONTROL_STREAM_ID = 10;
@@ -77,6 +78,41 @@ describe('A client that connects to an archive without credentials, as the Go po
     world.world.run(SECOND_NS / 100);
     assert.equal(world.client.listRecordings(0, 1, () => {}).block(), 1);
     world.close();
+  });
+});
+
+describe('The Go port exits at driver events that it does not know, so there are none', () => {
+  function eventsDuring(world: ArchiveWorld, action: () => void): number[] {
+    const bystander = new CommandClient(world.world, world.platform, world.driver.aeronDirectoryName);
+    action();
+    bystander.poll();
+    assert(bystander.events.some(({ type }) => type === Event.ON_EXCLUSIVE_PUBLICATION_READY));
+    bystander.close();
+    world.close();
+    return bystander.events.map(({ type }) => type).filter((type) => type > Event.ON_CLIENT_TIMEOUT);
+  }
+
+  it('when another client of its driver connects to an archive', () => {
+    const world = new ArchiveWorld();
+    assert.deepEqual(
+      eventsDuring(world, () => world.connect()),
+      [],
+    );
+  });
+
+  it('when the archive ends its session', () => {
+    const world = new ArchiveWorld({
+      connectTimeoutNs: SECOND_NS / 5,
+      sessionLivenessCheckIntervalNs: SECOND_NS / 1000,
+    });
+    world.client.close();
+    const abandon = () => {
+      const { proxy, sessionId } = connect(world);
+      world.until(() => proxy.getStartPosition(0, 78, sessionId));
+      world.until(() => world.archive.errors().join().includes('failed to send response'));
+      world.world.run(SECOND_NS / 100);
+    };
+    assert.deepEqual(eventsDuring(world, abandon), []);
   });
 });
 

@@ -130,8 +130,8 @@ export class CommandClient {
   private readonly buffer = AtomicBuffer.allocate(128 * 1024);
   private readonly logs: LogBuffers[] = [];
 
-  constructor(world: SimulatedWorld, platform: Platform) {
-    const cncFile = CncFile.tryMap(platform, DIRECTORY);
+  constructor(world: SimulatedWorld, platform: Platform, directory: string = DIRECTORY) {
+    const cncFile = CncFile.tryMap(platform, directory);
     assert(cncFile instanceof CncFile, String(cncFile));
     this.world = world;
     this.platform = platform;

@@ -50,8 +50,8 @@ export interface Connection {
 /**
  * Opens a control session:
  *
- *     driver:   a session id for both channels, unless the archive answers on a response channel
- *               subscription for the answers, publication for the requests
+ *     driver:   publication for the requests, subscription with the same session id for the answers
+ *               (if the archive answers on a response channel, the subscription comes first)
  *     archive:  connect request ─▶ [ ◀─ challenge ─▶ challenge response ] ◀─ OK, protocol version
  *               archive id request ─▶ ◀─ OK, archive id                      (since version 1.11)
  *               keep-alive ─▶
@@ -97,10 +97,11 @@ export class Connecting {
     let isDone = false;
     try {
       if (!ChannelUri.parse(this.#responseChannel).hasControlModeResponse) {
-        yield* this.#agreeOnSessionId();
+        publication = yield* this.#agreeOnSessionId();
       }
       subscription = yield* this.#addSubscription();
-      publication = yield* this.#addPublication();
+      this.state = AsyncConnectState.ADD_PUBLICATION;
+      publication ??= yield* this.#addPublication();
       const poller = new ControlResponsePoller(subscription);
       const proxy = new ArchiveProxy(publication, this.#context.messageRetryAttempts);
       yield* this.#sendConnectRequest(proxy, poller);
@@ -116,11 +117,19 @@ export class Connecting {
     }
   }
 
-  *#agreeOnSessionId(): Procedure<void> {
-    const id = this.#aeron.asyncNextSessionId(this.#context.controlRequestStreamId);
-    const sessionId = yield* until(() => this.#aeron.getNextSessionId(id));
+  /**
+   * Lets the driver choose the session id by adding the publication. Upstream asks for one, but all clients of the driver
+   * get that answer, and the Go port exits because it does not know it.
+   */
+  *#agreeOnSessionId(): Procedure<ExclusivePublication> {
+    const uri = ChannelUri.parse(this.#requestChannel);
+    uri.remove('session-id');
+    this.#requestChannel = uri.toString();
+    const publication = yield* this.#addPublication();
+    const { sessionId } = publication;
     this.#requestChannel = ChannelUri.addSessionId(this.#requestChannel, sessionId);
     this.#responseChannel = ChannelUri.addSessionId(this.#responseChannel, sessionId);
+    return publication;
   }
 
   *#addSubscription(): Procedure<Subscription> {
@@ -144,7 +153,6 @@ export class Connecting {
   }
 
   #addPublication(): Procedure<ExclusivePublication> {
-    this.state = AsyncConnectState.ADD_PUBLICATION;
     return Adding.patiently(() =>
       Adding.exclusivePublication(this.#aeron, this.#requestChannel, this.#context.controlRequestStreamId),
     );

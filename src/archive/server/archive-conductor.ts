@@ -263,7 +263,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
 
   private connect(request: ConnectRequest): ControlSession {
     const { context } = this;
-    const { correlationId, encodedCredentials, image } = request;
+    const { correlationId, encodedCredentials, image, knowsRejections } = request;
     if (context.counters.controlSessions.get() >= MAX_CONTROL_SESSIONS) {
       if (!this.adapter.makeRoom()) {
         throw new ArchiveError(`more than ${MAX_CONTROL_SESSIONS} control sessions; refused ${image.sourceIdentity}`);
@@ -288,7 +288,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
       responseStreamId: request.responseStreamId,
       counterRegistrationId: addControlSessionCounter(context.aeron, context.archiveId, sessionId, request),
       invalidVersionMessage: versionComplaint(request.version, PROTOCOL_SEMANTIC_VERSION),
-      onClose: (closed, reason) => this.onSessionClosed(closed, reason),
+      onClose: (closed, reason) => this.onSessionClosed(closed, reason, knowsRejections),
     });
     this.addSession(session);
     context.counters.controlSessions.incrementRelease();
@@ -310,7 +310,11 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
     return (channel.hasControlModeResponse ? builder.responseCorrelationId(image.correlationId) : builder).build();
   }
 
-  private onSessionClosed(session: ControlSession, terminationReason: string | undefined): void {
+  private onSessionClosed(
+    session: ControlSession,
+    terminationReason: string | undefined,
+    knowsRejections: boolean,
+  ): void {
     const { counters, errorHandler, isAborted } = this.context;
     this.adapter.removeSession(session);
     this.replays.removeTokensOf(session);
@@ -319,7 +323,7 @@ export class ArchiveConductor extends SessionWorker<Session> implements Dispatch
     }
     if (terminationReason !== undefined) {
       errorHandler(archiveEvent(`${session} terminated: ${terminationReason}`));
-      if (!isAborted && !session.image.isClosed) {
+      if (knowsRejections && !isAborted && !session.image.isClosed) {
         session.image.asyncReject(terminationReason);
       }
     }

@@ -36,6 +36,8 @@ export interface ConnectRequest {
   readonly version: number;
   readonly encodedCredentials: Uint8Array;
   readonly clientInfo: string;
+  /** False for clients that send `ConnectRequest`. The Go port exits when its driver reports a rejected stream. */
+  readonly knowsRejections: boolean;
 }
 
 /** The parts of the archive that the adapter uses. */
@@ -173,6 +175,7 @@ export class ControlSessionAdapter {
       version,
       encodedCredentials,
       clientInfo,
+      knowsRejections: hasCredentials,
     });
     this.sessions.set(session.sessionId, session);
   }
