@@ -104,8 +104,6 @@
     <data name="errorMessage" id="6" type="varAsciiEncoding" description="Reason of the failure; empty on success"/>
   </sbe:message>
 
-  <!-- Id 2 was a request to connect without credentials; it is no longer used. -->
-
   <sbe:message name="ConnectRequest" id="2" description="Opens a control session without credentials; sent by the Go port">
     <field name="correlationId" id="1" type="correlationId_t"/>
     <field name="responseStreamId" id="2" type="int32" description="Stream id for responses"/>
