@@ -48,7 +48,7 @@ export class Gateways {
   /** Has the documents, as `shop.json` and so on. Programs run there. */
   readonly directory: string = mkdtempSync(join(tmpdir(), 'aeron-clients-'));
   /** How the answers to the next calls get lost, after the calls were applied. */
-  readonly losses: Array<'connection' | 'status'> = [];
+  readonly losses: Array<'connection' | 'status' | 'login'> = [];
   origin: string = '';
   readonly #keys = new CredentialFolder(join(this.directory, 'credentials'));
   readonly #handlers = new Map<string, GatewayHandler>();
@@ -109,6 +109,10 @@ export class Gateways {
       const loss = this.losses.shift();
       if (loss === 'connection') {
         server.closeAllConnections();
+      }
+      if (loss === 'login') {
+        const expired = { code: 'UNAUTHENTICATED', message: 'log in again', outcome: 'not applied' };
+        return Response.json(expired, { status: 401 });
       }
       return loss === undefined ? response : new Response('<h1>Bad Gateway</h1>', { status: 502 });
     };

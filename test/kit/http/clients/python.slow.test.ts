@@ -33,7 +33,7 @@ it('generated Python clients', { skip: skipWithout('python') }, async (test) => 
       return fromJson(await (await fetch(`${url}/balance`, request)).text()) as bigint;
     };
     const before = await balance();
-    gateways.losses.push('connection', 'status');
+    gateways.losses.push('connection', 'login', 'status');
     await gateways.run(python, ['-c', IMPORTS + loop!.replace('http://localhost:8080', url)]);
     assert.deepEqual([(await balance()) - before, gateways.losses], [123_456_789n, []]);
   });
