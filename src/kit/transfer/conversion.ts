@@ -190,6 +190,9 @@ export class Conversion {
     const rank = ({ path, kind, text }: Problem): number =>
       2 * path.length + (/refused|unfit/.test(kind) && WRONG_TYPE.test(text) ? 0 : 1);
     const entries = this.#entriesOf(cells);
+    const lacksKey = !entries.some(({ field }) => this.#table.key.includes(field));
+    const list = lacksKey ? entries.find(({ cell }) => isListOfObjects(cell)) : undefined;
+    const ofList = list ? `. If '${list.name}' contains the rows, write only that array to the file` : '';
     const sentences = [...new Set(problems.map(({ path }) => path[0]))].map((field) => {
       const [problem] = problems.filter(({ path }) => path[0] === field).sort((a, b) => rank(b) - rank(a));
       return this.#sentenceFor(
@@ -198,7 +201,7 @@ export class Conversion {
       );
     });
     const isOfUnion = sentences.length > 1 && problems.every(({ kind }) => kind === 'unfit');
-    return `${isOfUnion ? 'the row fits no variant of the schema. Either ' : ''}${sentences.slice(0, 3).join(isOfUnion ? '. Or ' : '. Also, ')}`;
+    return `${isOfUnion ? 'the row fits no variant of the schema. Either ' : ''}${sentences.slice(0, 3).join(isOfUnion ? '. Or ' : '. Also, ')}${ofList}`;
   }
 
   /** Shows the cell of a field, unless it is hidden. */
@@ -370,4 +373,8 @@ export class Conversion {
     }
     return column;
   }
+}
+
+function isListOfObjects(cell: Cell): boolean {
+  return 'json' in cell && Array.isArray(cell.json) && cell.json[0] instanceof Map;
 }

@@ -95,6 +95,17 @@ describe('A JSON file', () => {
     }
   });
 
+  it('is refused with the name of the field that wraps its rows', async () => {
+    const { load, rows } = mockTable(withField(z.number()));
+    const wrapped = [{ id: 'a', b: 1 }];
+    await assert.rejects(
+      load(JSON.stringify({ count: 1, wrapped }), JSONL),
+      /If 'wrapped' contains the rows, write only that array/,
+    );
+    await load(JSON.stringify(wrapped), JSONL);
+    assert.deepEqual(rows(), wrapped);
+  });
+
   it("is refused with the name of Python's NaN or Infinity, and what to write instead", async () => {
     for (const word of ['NaN', 'Infinity', '-Infinity']) {
       const { load, rows } = mockTable(withField(z.any()));
