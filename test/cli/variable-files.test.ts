@@ -82,3 +82,16 @@ it('aeron target add does not replace a secret whose line is indented', async (c
   await shell.lines('target add production 127.0.0.1:9000');
   assert.equal(readFileSync('credentials/env/production/member.env', 'utf8'), '  TOKEN=mine\n');
 });
+
+it('aeron target add leaves a file of variables with one kind of line end', async (context) => {
+  const shell = new Shell(context);
+  shell.write(
+    'package.json',
+    JSON.stringify({ name: 'shop', aeron: { processes: { member: { command: 'node server.js' } } } }),
+  );
+  shell.enter('.');
+  await shell.lines('credentials init');
+  shell.write('credentials/env/production/member.env', '# Mine\rA=1\r\nB=2\r\n');
+  await shell.lines('target add production 127.0.0.1:9000');
+  assert.equal(readFileSync('credentials/env/production/member.env', 'utf8'), '# Mine\nA=1\nB=2\n');
+});

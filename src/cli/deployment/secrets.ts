@@ -62,7 +62,7 @@ function writeVariables(path: string, { name, secrets }: Process): string {
   const added = secrets
     .filter((secret) => !variableLinesOf(before).some((line) => line.name === secret))
     .map((secret) => `${secret}=${randomBytes(32).toString('hex')}\n`);
-  const text = `${before.trimEnd()}\n${added.join('')}`;
+  const text = `${before.trimEnd().replace(/\r\n?/g, '\n')}\n${added.join('')}`;
   if (!existsSync(path)) {
     writePrivateFile(path, text);
   } else if (!readFileSync(path).equals(Buffer.from(text))) {
