@@ -79,7 +79,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
       'package/upgrade/rules/ab2abc82-kit.slow',
     ],
     'Deploys and rollbacks': ['kit/releases/deploys.slow'],
-    Deployments: ['deployment/plans.slow', 'package/deployment/failed-updates', 'package/deployment/openssh'],
+    Deployments: ['deployment/plans.slow', 'package/deployment/failed-updates'],
     'What a deployment ships': ['deployment/artifact/contents.slow', 'deployment/artifact/selection.slow'],
     'S3 and its credentials': ['operations/store/access.slow'],
     'aeron dev': ['dev/dev.slow'],
