@@ -43,7 +43,8 @@ export class IngressLimit {
   }
 
   onNewLeader(): void {
-    this.#restart = this.#isLimited ? 'due' : undefined;
+    // A leader that has ended during the slow start has not shown that the load is gone.
+    this.#restart = this.#isLimited || this.#restart !== undefined ? 'due' : undefined;
     this.#isLimited = false;
     this.#limit = undefined;
   }
