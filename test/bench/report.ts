@@ -8,8 +8,12 @@ import { type KeptResult, readResults } from './results.ts';
 export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[] {
   const docs = join(ROOT, 'docs/reference');
   const page = join(docs, 'benchmarks.md');
+  const text = readFileSync(page, 'utf8');
+  const shown = Object.entries(benchmarks).filter(
+    ([name, { picture }]) => picture !== undefined || text.includes(`<!-- results of ${name} -->`),
+  );
   const sections = new Map<string, string>();
-  for (const [name, benchmark] of Object.entries(benchmarks)) {
+  for (const [name, benchmark] of shown) {
     const results =
       benchmark.reportedSides === undefined
         ? latestResults(readResults(), name, benchmark.names)
@@ -21,7 +25,7 @@ export function report(benchmarks: Readonly<Record<string, Benchmark>>): string[
       }
     }
   }
-  writeFileSync(page, fillPage(readFileSync(page, 'utf8'), sections));
+  writeFileSync(page, fillPage(text, sections));
   return [...sections.keys()];
 }
 
