@@ -371,7 +371,7 @@ export const ERROR_CODES = {
     'Try again later. Raise the limit, or start more gateways.',
   ],
   GATEWAY_FAILED: [
-    'A hook of the gateway, such as `authenticate` or `authorize`, threw an error for a request on a WebSocket.',
+    'A hook of the gateway, such as `authenticate` or `authorize`, threw an error.',
     'See the log of the gateway.',
   ],
   GATEWAY_UNREACHABLE: [

@@ -60,7 +60,7 @@ export interface Definition<
   readonly strictness?: number | undefined;
   /**
    * The definition of the version before. With it, the members can be replaced one by one while the service runs: they continue
-   * with that version until all of them have this one, and then switch at one position of the log. See docs/operate/updates.md.
+   * with that version until all of them have this one, and then switch at one position of the log. See docs/reference/code-changes.md.
    */
   readonly previous?: Service | undefined;
   /** Overrides the default limits. They affect results, so all members need the same ones. */

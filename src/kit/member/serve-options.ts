@@ -9,7 +9,7 @@ export interface ServeOptions extends MemberOptions {
   readonly module?: string | URL;
   /**
    * Whether a graceful stop takes a snapshot, so that the next start replays no call and can have other handlers. true by default.
-   * None is taken if only some members stop while commands keep arriving.
+   * If only some members stop while commands keep arriving, they take one only to avoid a long replay.
    */
   readonly snapshotOnStop?: boolean;
   /**
