@@ -81,8 +81,6 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
       handle: '(request: Request) => Promise<Response>',
       express: "typeof import('express')",
       app: "import('express').Express & import('fastify').FastifyInstance",
-      input: '{ account: string; amount: bigint }',
-      idempotencyKey: 'string',
       show: '(account: string, balance: bigint) => void',
     },
   },
