@@ -68,26 +68,33 @@ describe('On arm64', { skip: WITHOUT_ARM64 }, () => {
       return Promise.all(ids.map((id) => client.add(id)));
     };
     await add();
-    await start(2);
-    await until('all members have joined', () => cluster.leader >= 0 && haveJoined().length === 3);
-    await add();
-    await cluster.takeSnapshot();
-    // A new thread with a low priority takes it, which needs minutes under qemu on a busy machine.
-    await until('all members have the snapshot', () => members().every(({ snapshots }) => snapshots), 360_000);
-
-    // From here on, the member on arm64 is needed for the quorum. In the end it leads, and answers from its own state.
-    const killed = cluster.leader === 1 ? 1 : 0;
-    await cluster.processes[killed]!.kill('SIGKILL');
-    await add();
-    await start(killed);
-    await until('all members have joined again', () => haveJoined().length === 3);
-    while (cluster.leader !== 2) {
-      await place.aeron(['cluster-tool', cluster.members.join(), 'transfer-leadership', '2']).exit();
-    }
-    assert.deepEqual(
-      await client.parsed(),
-      added.map((id) => Number.parseInt(id, 36)),
-    );
+    // Under qemu on a busy machine, the steps together can take longer than the runner waits for a sign of progress.
+    await test.test('it joins', async () => {
+      await start(2);
+      await until('all members have joined', () => cluster.leader >= 0 && haveJoined().length === 3);
+      await add();
+    });
+    await test.test('it takes a snapshot', async () => {
+      await cluster.takeSnapshot();
+      // A new thread with a low priority takes it, which needs minutes under qemu on a busy machine.
+      await until('all members have the snapshot', () => members().every(({ snapshots }) => snapshots), 360_000);
+    });
+    await test.test('it is needed for the quorum', async () => {
+      const killed = cluster.leader === 1 ? 1 : 0;
+      await cluster.processes[killed]!.kill('SIGKILL');
+      await add();
+      await start(killed);
+      await until('all members have joined again', () => haveJoined().length === 3);
+    });
+    await test.test('it leads, and answers from its own state', async () => {
+      while (cluster.leader !== 2) {
+        await place.aeron(['cluster-tool', cluster.members.join(), 'transfer-leadership', '2']).exit();
+      }
+      assert.deepEqual(
+        await client.parsed(),
+        added.map((id) => Number.parseInt(id, 36)),
+      );
+    });
     assert.doesNotMatch(cluster.processes.map(({ output }) => output).join(), /MEMBERS_DIFFER|ANSWERS_CHANGED/);
   });
 });
