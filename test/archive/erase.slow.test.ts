@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { eraseBefore, SourceLocation } from '../../src/archive/client/mod.ts';
 import { Catalog, RecordingReader } from '../../src/archive/server/mod.ts';
 import { runArchiveTool } from '../../src/archive/tool/mod.ts';
+import { checkHashes } from '../../src/operations/backup/saved-state.ts';
 import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/mod.ts';
 import { ArchiveWorld, IPC, messagesOf, REPLAY_STREAM_ID, SECOND_NS, STREAM_ID } from './archive-world.ts';
 
@@ -37,6 +38,16 @@ function recording(count: number) {
       const summary = catalog.recordingSummary(0);
       catalog.close();
       return summary;
+    },
+    /** What `aeron restore` checks. */
+    checkForRestore() {
+      const platform = outside();
+      const catalog = Catalog.openForTool({ platform, archiveDir: '/archive', isWritable: false });
+      try {
+        checkHashes({ archiveDir: '/archive', catalog, platform }, 0);
+      } finally {
+        catalog.close();
+      }
     },
     verify() {
       const lines: string[] = [];
@@ -84,11 +95,28 @@ describe('Erasing the start of a recording', () => {
     }
   });
 
+  it('leaves data that can be restored, wherever it is interrupted', () => {
+    for (let operations = 1, isDone = false; !isDone; operations++) {
+      const { site, checkForRestore } = recording(140);
+      site.world.run(2 * SECOND_NS); // The hashes are written once a second.
+      site.archive.killAfter(operations);
+      eraseBefore(site.client, 0, positionOf(139))[Symbol.iterator]().next();
+      site.world.run(SECOND_NS / 20);
+      isDone = site.archive.isAlive;
+      if (!isDone) {
+        site.world.run(12 * SECOND_NS);
+        SimulatedArchive.launch(site.host, OPTIONS).close();
+        assert.doesNotThrow(checkForRestore, `at ${operations}`);
+      }
+    }
+  });
+
   it('still detects earlier damage next to the erased data', () => {
-    const { site, erase, verify } = recording(200);
+    const { site, erase, verify, checkForRestore } = recording(200);
     site.platform.files.open('/archive/0-0.rec', 'r+').write(Uint8Array.of(1), 0, 1, positionOf(131) + 100);
     erase(130);
     site.close();
+    assert.throws(checkForRestore, { code: 'DAMAGED_RECORDING' });
     assert.match(verify(), /is not what was recorded/);
   });
 

@@ -106,8 +106,8 @@ export function writeRecordingLog(
 }
 
 /** Compares all of a recording with its hashes, including what a restore does not read. @throws AeronError DAMAGED_RECORDING */
-function checkHashes({ archiveDir, catalog, platform: { files } }: ArchiveFiles, recordingId: number): void {
-  const { segmentFileLength, stopPosition } = catalog.recordingSummary(recordingId);
+export function checkHashes({ archiveDir, catalog, platform: { files } }: ArchiveFiles, recordingId: number): void {
+  const { segmentFileLength, startPosition, stopPosition } = catalog.recordingSummary(recordingId);
   if (!catalog.isAsLeft || stopPosition === NULL_POSITION) {
     return;
   }
@@ -115,7 +115,8 @@ function checkHashes({ archiveDir, catalog, platform: { files } }: ArchiveFiles,
     const segment = files.open(SegmentFiles.segmentFilePath(archiveDir, recordingId, base), 'r');
     const sums = SegmentSumsReader.open(files, segment);
     try {
-      sums?.checkAll(Math.min(stopPosition - base, segmentFileLength));
+      // What a purge erases loses its hashes only afterwards.
+      sums?.checkAll(Math.min(stopPosition - base, segmentFileLength), Math.max(0, startPosition - base));
     } finally {
       sums?.close();
       segment.close();

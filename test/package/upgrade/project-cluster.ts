@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Catalog } from '../../../src/archive/server/mod.ts';
 import { type AdminOptions, ClusterAdmin, ClusterHealth } from '../../../src/operations/internal.ts';
+import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import type { Place } from '../../robustness/place.ts';
 import { eventually } from '../deployment/https.ts';
 import type { Installation } from './installation.ts';
@@ -121,6 +123,7 @@ export class ProjectCluster {
   async promoteStandby(site: Machine, version: Installation): Promise<void> {
     await this.standby.stop();
     await Promise.all(this.members.map((member) => member.stop()));
+    forgetErasedParts(join(this.standby.folder, 'standby'));
     site.install(version, this.#project);
     await site.run(`aeron restore ../standby/standby --to ${dataOf(this.members[0]!)} --members 1`);
     await site.start('node build/server.js 0', /has started/);
@@ -145,4 +148,16 @@ export function dataOf(member: Machine): string {
   );
   assert.deepEqual(others, []);
   return `data/${name!.name}`;
+}
+
+/**
+ * A standby erases its old log after a snapshot, and drops the hashes of that last. Before 0.7.0, `aeron restore` refused a standby
+ * that was stopped in between. This drops them as it would have; the hashes of the retained log stay.
+ */
+function forgetErasedParts(directory: string): void {
+  const archiveDir = join(directory, 'archive');
+  const catalog = Catalog.openForTool({ platform: nativePlatform(), archiveDir, isWritable: false });
+  const partCount = Math.floor(catalog.startPosition(0) / (64 * 1024));
+  catalog.close();
+  writeFileSync(join(archiveDir, '0-0.rec.sums'), Buffer.alloc(16 * partCount), { flag: 'r+' });
 }
