@@ -8,6 +8,8 @@ import { quoted, type World, writeScript } from './world.ts';
 export const OPENSSH_PROGRAMS: readonly string[] = ['ssh', 'sshd', 'sudo', 'fish', 'tcsh'];
 const PORT = 2222;
 const OPERATOR_ID = 2000;
+/** In the root directory of the test's machine. */
+const HOME = '/var/lib/operator';
 const DEBIAN_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const RED_HAT_PATH = '/sbin:/bin:/usr/sbin:/usr/bin';
 /** Gives the server terminals, and hides a Node.js that sudo would find in any case. */
@@ -60,7 +62,7 @@ export class OpenSsh {
   /** Applies to later connections. */
   use({ shell = 'bash', securePath = DEBIAN_PATH, options = [] }: Login): void {
     const others = readFileSync(this.#pathOf('/etc/passwd'), 'utf8').match(/^(?!operator:).+/gm)!;
-    this.#write('/etc/passwd', ...others, `operator:x:${OPERATOR_ID}:${OPERATOR_ID}::/home/operator:${pathOf(shell)}`);
+    this.#write('/etc/passwd', ...others, `operator:x:${OPERATOR_ID}:${OPERATOR_ID}::${HOME}:${pathOf(shell)}`);
     this.#write(
       '/etc/sudoers',
       `Defaults env_reset, use_pty, !fqdn, env_file=/etc/environment, secure_path=/stand-ins:${securePath}`,
@@ -86,8 +88,8 @@ export class OpenSsh {
     this.#write('/etc/passwd', passwd, 'sshd:x:100:65534::/run/sshd:/bin/false');
     this.#write('/etc/environment', `MACHINE=${this.#name}`, 'NODE_COMPILE_CACHE=/var/tmp');
     this.#write('/etc/pam.d/sudo', ...['auth', 'account', 'session'].map((type) => `${type} required pam_permit.so`));
-    this.#write('/home/operator/.ssh/authorized_keys', createKey(join(this.#client, 'key')));
-    chownSync(this.#pathOf('/home/operator'), OPERATOR_ID, OPERATOR_ID);
+    this.#write(`${HOME}/.ssh/authorized_keys`, createKey(join(this.#client, 'key')));
+    chownSync(this.#pathOf(HOME), OPERATOR_ID, OPERATOR_ID);
     this.#write('/etc/ssh/sshd_config', `ListenAddress 127.0.0.1:${PORT}`, 'HostKey /etc/ssh/key');
     writeFileSync(join(this.#client, 'known_hosts'), `[127.0.0.1]:${PORT} ${createKey(this.#pathOf('/etc/ssh/key'))}`);
     const server = this.#machines.runOn(this.#name, `${BEFORE_SERVER}; exec ${pathOf('sshd')} -D -e`);
