@@ -105,7 +105,7 @@ export function writeRecordingLog(
   );
 }
 
-/** Compares all of a recording with its hashes, including what a restore does not read. @throws AeronError DAMAGED_RECORDING */
+/** Compares a recording with its hashes from its start, including what a restore does not read. @throws AeronError DAMAGED_RECORDING */
 export function checkHashes({ archiveDir, catalog, platform: { files } }: ArchiveFiles, recordingId: number): void {
   const { segmentFileLength, startPosition, stopPosition } = catalog.recordingSummary(recordingId);
   if (!catalog.isAsLeft || stopPosition === NULL_POSITION) {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { withFile } from '../../../src/agrona/internal.ts';
 import { Catalog } from '../../../src/archive/server/mod.ts';
+import { replaceSumsBefore } from '../../../src/archive/server/segments/segment-sums.ts';
 import { type AdminOptions, ClusterAdmin, ClusterHealth } from '../../../src/operations/internal.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import type { Place } from '../../robustness/place.ts';
@@ -156,8 +158,11 @@ export function dataOf(member: Machine): string {
  */
 function forgetErasedParts(directory: string): void {
   const archiveDir = join(directory, 'archive');
-  const catalog = Catalog.openForTool({ platform: nativePlatform(), archiveDir, isWritable: false });
-  const partCount = Math.floor(catalog.startPosition(0) / (64 * 1024));
+  const platform = nativePlatform();
+  const catalog = Catalog.openForTool({ platform, archiveDir, isWritable: false });
+  const { startPosition, stopPosition } = catalog.recordingSummary(0);
   catalog.close();
-  writeFileSync(join(archiveDir, '0-0.rec.sums'), Buffer.alloc(16 * partCount), { flag: 'r+' });
+  withFile(platform.files, join(archiveDir, '0-0.rec'), 'r+', (segment) =>
+    replaceSumsBefore(platform.files, segment, startPosition, stopPosition, () => {}),
+  );
 }
