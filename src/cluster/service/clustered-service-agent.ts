@@ -529,7 +529,7 @@ export class ClusteredServiceAgent implements DispatchedAgent, ConsensusModuleLi
         recordingId = this.snapshots.take(logPosition, leadershipTermId);
       } else {
         const state = this.snapshots.stateAt(logPosition, leadershipTermId);
-        this.laterSnapshot = new LaterSnapshot(this.snapshots, state, copied);
+        this.laterSnapshot = new LaterSnapshot(this.snapshots, state, copied, () => this.nanoTime());
         recordingId = SNAPSHOT_FOLLOWS;
       }
     } catch (error) {

@@ -10,7 +10,7 @@ const TICK_MS = 4;
 /** Further calls are not sent, and count as not served. */
 const MAX_WAITING = 20_000;
 /** The snapshot and the cleanup after a switch belong to it. */
-const AFTERMATH_MS_PER_ROW = 0.002;
+const AFTERMATH_MS_PER_ROW = 0.006;
 
 /** Deploys a constant and each change of a table, while a client writes to it at a third of the capacity. */
 export async function measureTableChanges(site: Site, rows: number, usesFrom: boolean): Promise<void> {

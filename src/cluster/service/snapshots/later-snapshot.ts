@@ -7,16 +7,23 @@ const WAITING_INTERVAL_NS = 4 * MILLISECOND_NS;
 /** Long duty cycles earn further steps of writing. Otherwise, a busy service would need minutes for a large snapshot. */
 const TIME_PER_STEP_NS = MILLISECOND_NS / 2;
 const MAX_STEPS = 64;
+/**
+ * The further steps end after this share of the time since the last ones. The archive then needs as long again, or longer, to
+ * record them. Where steps are slow, each duty cycle would otherwise earn a longer one, until calls hardly get the thread.
+ */
+const WRITING_SHARE = 1 / 6;
 
 /** A snapshot for which a copy of the service provides the state, while the service continues. */
 export class LaterSnapshot {
   readonly logPosition: number;
   readonly #steps: Procedure<number>;
+  readonly #nanoTime: () => number;
   #isWriting = false;
   #polledNs: number = -WAITING_INTERVAL_NS;
 
-  constructor(snapshots: ServiceSnapshots, state: ContainerState, copied: CopiedState) {
+  constructor(snapshots: ServiceSnapshots, state: ContainerState, copied: CopiedState, nanoTime: () => number) {
     this.logPosition = state.marks.logPosition;
+    this.#nanoTime = nanoTime;
     this.#steps = this.#take(snapshots, state, copied);
     this.#steps.next();
   }
@@ -29,12 +36,16 @@ export class LaterSnapshot {
     if (nowNs < this.nextDeadlineNs) {
       return undefined;
     }
-    const earned = Math.min(MAX_STEPS, (nowNs - this.#polledNs) / TIME_PER_STEP_NS);
-    this.#polledNs = nowNs;
-    let step = this.#steps.next();
-    for (let count = 1; count < earned && step.done !== true && step.value; count++) {
+    const startNs = this.#nanoTime();
+    const restedNs = startNs - this.#polledNs;
+    const earned = Math.min(MAX_STEPS, restedNs / TIME_PER_STEP_NS);
+    const endNs = startNs + WRITING_SHARE * restedNs;
+    let count = 0;
+    let step: IteratorResult<unknown, number>;
+    do {
       step = this.#steps.next();
-    }
+      this.#polledNs = this.#nanoTime();
+    } while (++count < earned && this.#polledNs < endNs && step.done !== true && step.value);
     return step.done === true ? step.value : undefined;
   }
 
