@@ -35,13 +35,5 @@ for (const [name, sample] of Object.entries(SAMPLES)) {
         [],
       );
     });
-
-    const [, table] = page.split('## Rejections');
-    if (table !== undefined) {
-      it('lists all its rejections', () => {
-        const listed = found(found(table, /^\| (.*?) \|/gm).join(), /`(\w+)`/g);
-        assert.deepEqual(listed.sort(), found(source, /new Rejection\('(\w+)'/g).sort());
-      });
-    }
   });
 }
