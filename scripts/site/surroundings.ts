@@ -44,8 +44,6 @@ export const SURROUNDINGS: Readonly<Record<string, Surroundings>> = {
   'docs/aeron/clustered-services.md': {
     folder: 'samples/counter',
     names: {
-      cluster: `${AERON}.Cluster`,
-      timestamp: 'bigint',
       aeronDirectoryName: 'string',
       clusterDir: 'string',
     },

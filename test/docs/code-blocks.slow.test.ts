@@ -59,6 +59,4 @@ function writeCodecsOfCar(folder: string): void {
   for (const [name, text] of generateTypeScript(schema)) {
     writeFileSync(join(folder, name), text);
   }
-  const positions = parseSchema(readFileSync(join(ROOT, 'samples/clustered-service/schema.xml'), 'utf8'));
-  writeFileSync(join(folder, 'messages.ts'), generateTypeScript(positions).get('messages.ts')!);
 }
