@@ -593,8 +593,7 @@ export const COMMANDS: readonly Command[] = [
       egress: list('compares the replies with the egress that these archives have recorded', 'dir,...'),
       schema: text('shows messages as the fields of this SBE schema', 'schema.xml'),
     },
-    summary:
-      'replays the logs of stopped members, and finds the first message after which the service behaves differently',
+    summary: 'replays the logs of members, and finds the first message after which the service behaves differently',
     example: 'verify-determinism --service build/service.js node0 node1',
     exitCodes: '0: the service behaves the same each time; 1: it does not, or an error',
     run: async (line) => (await import('./cluster/verify-determinism.ts')).verifyDeterminism(line),
