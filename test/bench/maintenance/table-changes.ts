@@ -6,11 +6,13 @@ import type { Site } from './site.ts';
 
 const IN_FLIGHT = 256;
 const CAPACITY_MS = 4000;
+/** The best counts, because a slow round would make the load too light. */
+const CAPACITY_ROUNDS = 5;
 const TICK_MS = 4;
 /** Further calls are not sent, and count as not served. */
 const MAX_WAITING = 20_000;
 /** The snapshot and the cleanup after a switch belong to it. */
-const AFTERMATH_MS_PER_ROW = 0.006;
+const AFTERMATH_MS_PER_ROW = 0.01;
 
 /** Deploys a constant and each change of a table, while a client writes to it at a third of the capacity. */
 export async function measureTableChanges(site: Site, rows: number, usesFrom: boolean): Promise<void> {
@@ -19,8 +21,10 @@ export async function measureTableChanges(site: Site, rows: number, usesFrom: bo
     releases.push({ title, bytes: await site.build({ fee: 1, changeCount: i + 1, usesFrom }) });
   }
   await site.admin.snapshot();
-  await capacityOf(site); // The first one warms up.
-  const capacity = await capacityOf(site);
+  let capacity = 0;
+  for (let round = 0; round < CAPACITY_ROUNDS; round++) {
+    capacity = Math.max(capacity, await capacityOf(site));
+  }
   const restingMib = site.memoryOf(0);
   console.log(`Capacity: ${Math.round(capacity)} calls per second. Resting memory: ${Math.round(restingMib)} MiB`);
   const columns = [
@@ -46,7 +50,8 @@ export async function measureTableChanges(site: Site, rows: number, usesFrom: bo
     };
     const seen = await sellAtRate(site, capacity / 3, deploy());
     clearInterval(timer);
-    const figures = [seen.pauseMs, seen.slowestMs, 100 * seen.share, 100 * seen.worstShare].map(Math.round);
+    // Rounded down, so that 100 % means all calls.
+    const figures = [seen.pauseMs, seen.slowestMs, 100 * seen.share, 100 * seen.worstShare].map(Math.floor);
     console.log(rowOf([title, outcome, ...figures.map(String), (peakMib / restingMib).toFixed(2)]));
     if (outcome.startsWith('refused')) {
       break; // The next change builds on this one.
