@@ -236,7 +236,9 @@ export class KitService implements ClusteredService {
       if (this.#checks.watch === undefined) {
         this.#coordinator.chooseVersion(digest, entry);
       }
-      this.#snapshots.isDue &&= !(entry.isLeader && !this.#checks.isInDoubt && this.#snapshots.request());
+      if (entry.isLeader) {
+        this.#snapshots.requestIfDue(entry.nowMs);
+      }
       this.#continueUpgrade(entry);
     }
   }
@@ -464,6 +466,7 @@ export class KitService implements ClusteredService {
       // A snapshot spares the next start a migration, a conversion, and code that is not in the log.
       const isCheapToReplay = prepared?.isFirst || (versionInLog === this.version && !prepared?.plan?.early.length);
       this.#snapshots.isDue ||= this.#role.proposesCode && !isCheapToReplay;
+      this.#snapshots.onSwitch(entry.nowMs);
       this.#checks.changedAt = entry.position;
     }
     if (phase === 'paused' && this.upgrade.phase !== 'paused') {

@@ -1,4 +1,4 @@
-import { MIB } from '../../agrona/internal.ts';
+import { KIB, MIB } from '../../agrona/internal.ts';
 import { lengthOfTables, Page, PageArena, type TableStore } from '../table/mod.ts';
 import { isCheapToCapture } from './captured-state.ts';
 import type { Heap } from './leader/heap-watch.ts';
@@ -9,8 +9,11 @@ import type { Switch } from './switch/switch.ts';
 /** A pass begins when this share of the tables is new or gone, so that its cost grows with the writes and not with the size. */
 const CHANGED_SHARE = 1 / 64;
 const MIN_CHANGED_LENGTH = MIB;
-/** A step moves this many bytes, and up to the maximum if calls create pages faster. */
-const STEP_LENGTH = MIB;
+/**
+ * A step moves this many bytes, and up to the maximum if calls create pages faster. Calls wait for each step, and after a switch
+ * also for those of a snapshot.
+ */
+const STEP_LENGTH = 128 * KIB;
 const MAX_STEP_LENGTH = 16 * MIB;
 /** V8 does not count shared memory, and would not collect for it. Less garbage than this is not worth a pause. */
 const MIN_GARBAGE_LENGTH = 32 * MIB;

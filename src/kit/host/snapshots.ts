@@ -1,10 +1,10 @@
-import { AeronError, AtomicCounter, block, SECOND_NS } from '../../agrona/internal.ts';
+import { AeronError, AtomicCounter, block, MIB, SECOND_NS } from '../../agrona/internal.ts';
 import type { ExclusivePublication } from '../../client/internal.ts';
 import { ClusterControlToggle, findClusterCounter } from '../../cluster/protocol/mod.ts';
 import { ClusterRole, type CopiedState, continueDuringSnapshots } from '../../cluster/service/mod.ts';
 import { AeronCounters } from '../../protocol/internal.ts';
 import { hashOf } from '../encoding/mod.ts';
-import { describeTables, type Page } from '../table/mod.ts';
+import { describeTables, lengthOfTables, type Page } from '../table/mod.ts';
 import { type CapturedState, captureState, type EncodedState, isCheapToCapture } from './captured-state.ts';
 import { copiedState } from './copied-state.ts';
 import type { Checks } from './divergence/checks.ts';
@@ -16,6 +16,8 @@ import type { Statistics } from './statistics/statistics.ts';
 
 /** A copy and a restarted member run all handlers since the last snapshot again. On a busy day, that can take hours. */
 const LONG_REPLAY_NS = 3 * SECOND_NS;
+/** After a switch, members move and collect pages. A snapshot waits a second for this many bytes of tables, or calls would queue. */
+const SETTLED_PER_SECOND = 100 * MIB;
 
 /** Takes the snapshots of a member, or lets a copy take them. */
 export class Snapshots {
@@ -32,6 +34,8 @@ export class Snapshots {
   readonly #statistics: Statistics | undefined;
   /** `Statistics.replayableNs` when the last snapshot was begun. */
   #coveredNs = 0;
+  /** The time of the cluster from which a snapshot that is due may be requested. */
+  #settledMs: number = 0;
   /** False while a copy is at work, and after one has failed. */
   #canCopy = true;
   /** Whether the snapshot of a copy that differed still has to be replaced. */
@@ -66,6 +70,15 @@ export class Snapshots {
     const id = findClusterCounter(countersReader, AeronCounters.CLUSTER_CONTROL_TOGGLE_TYPE_ID, context.clusterId);
     const { NEUTRAL } = ClusterControlToggle;
     return id !== undefined && new AtomicCounter(countersReader.valuesBuffer, id).compareAndSet(NEUTRAL, toggle);
+  }
+
+  onSwitch(nowMs: number): void {
+    this.#settledMs = nowMs + 1000 * Math.floor(lengthOfTables(this.#p.upgrade.core.state.tables) / SETTLED_PER_SECOND);
+  }
+
+  /** Must be called only on the leader. */
+  requestIfDue(nowMs: number): void {
+    this.isDue &&= nowMs < this.#settledMs || this.#checks.isInDoubt || !this.request();
   }
 
   poll(): void {

@@ -40,16 +40,16 @@ describe('a snapshot in the background', () => {
     assert.deepEqual([stepsAfter(0), stepsAfter(10), stepsAfter(1000), snapshotWith(0, undefined)(10)], [1, 20, 64, 1]);
   });
 
-  it('leaves calls half of the thread where writing and recording are slow', () => {
+  it('leaves calls two thirds of the thread where writing and recording are slow', () => {
     const callsMs = 20;
-    for (const stepMs of [0.2, 0.5, 1, 2]) {
+    for (const stepMs of [0.1, 0.2, 0.5, 1]) {
       const recordingMs = 2 * stepMs;
       const stepsAfter = snapshotWith(stepMs, 1);
       let steps = 0;
       for (let cycle = 0; cycle < 50; cycle++) {
         steps = stepsAfter(callsMs + steps * recordingMs);
       }
-      assert.ok(steps > 1 && steps * (stepMs + recordingMs) <= callsMs, `${steps} steps of ${stepMs} ms`);
+      assert.ok(steps > 1 && steps * (stepMs + recordingMs) <= callsMs / 2, `${steps} steps of ${stepMs} ms`);
     }
   });
 });

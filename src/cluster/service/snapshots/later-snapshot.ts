@@ -11,7 +11,7 @@ const MAX_STEPS = 64;
  * The further steps end after this share of the time since the last ones. The archive then needs as long again, or longer, to
  * record them. Where steps are slow, each duty cycle would otherwise earn a longer one, until calls hardly get the thread.
  */
-const WRITING_SHARE = 1 / 6;
+const WRITING_SHARE = 1 / 12;
 
 /** A snapshot for which a copy of the service provides the state, while the service continues. */
 export class LaterSnapshot {
