@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { differenceLines } from '../../../src/cli/output/history-output.ts';
 import { buildRelease } from '../../../src/operations/mod.ts';
+import { nativePlatform } from '../../../src/platform/native/mod.ts';
+import { MemberFiles } from '../../../src/replay/mod.ts';
 import { Site } from '../../bench/maintenance/site.ts';
 import { SourceProject } from '../../dev/source-project.ts';
-import { Place } from '../../robustness/place.ts';
+import { Place, until } from '../../robustness/place.ts';
 
 const ROWS = 1_000_000;
 
@@ -19,11 +23,11 @@ const sourceWith = (fields: string, parts = '') => `import { defineService, tabl
       return { text: 'Some words. '.repeat(50), ...(amount !== undefined && { cents: amount }), ...order };
     } } });`;
 
-describe('A table of a million rows', { skip: process.platform !== 'linux' && 'needs Linux' }, () => {
+describe('A large table', { skip: process.platform !== 'linux' && 'needs Linux' }, () => {
   const place = new Place();
   afterEach(() => place.clear());
 
-  it('gains a field and renames one while commands are answered', async () => {
+  it('of a million rows gains a field and renames one while commands are answered', async () => {
     const currency = "currency: z.string().default('EUR')";
     using project = new SourceProject({
       'first.js': sourceWith('cents: z.int()'),
@@ -66,5 +70,23 @@ describe('A table of a million rows', { skip: process.platform !== 'linux' && 'n
     assert.deepEqual([renamed.callCount >= 2, renamed.differentCallCount], [true, 0]);
     const { cents, currency: unit } = Object(await client['show']!(ROWS - 1));
     assert.deepEqual([cents, unit], [(ROWS - 1) % 9973, 'EUR']);
+  });
+
+  it('of 200 MiB gets its snapshot two seconds after a conversion, also without calls', async () => {
+    const site = await new Site(place, 1).open();
+    const { admin, client } = site;
+    await site.repeat(40, () => client['fill']!(500));
+    await site.repeat(13_500, () => client['note']!('x'.repeat(16_000)));
+    await admin.snapshot();
+    await admin.deploy(await site.build({ fee: 0, changeCount: 1 }), { compare: false });
+    const { position, timeMs } = (await admin.releases()).find(({ active }) => active)!;
+
+    const dir = join(site.dir, readdirSync(site.dir).find((name) => name.endsWith('-0'))!);
+    const snapshot = await until('a snapshot follows', () => {
+      using files = new MemberFiles(nativePlatform(), dir);
+      return files.snapshotsOf(0).find(({ logPosition }) => logPosition > position);
+    });
+    const delayMs = Number(snapshot.timestamp) - timeMs;
+    assert.ok(delayMs >= 2000, `it came after ${delayMs} ms`);
   });
 });
