@@ -243,11 +243,12 @@ export function renderOptionTable(table: OptionTable): string {
   const effective = Object.entries(table).filter(([, { type }]) => type !== WITHOUT_EFFECT);
   const rows = effective.map(([name, option]) => {
     const knobs = knobsOf(option);
+    const formatted = option.default === undefined ? '' : option.format(option.default);
     const cells = [
       `\`${name}\``,
       knobs.map((knob) => `\`${knob}\``).join('<br>'),
       [option.type, option.limits].filter((part) => part !== '').join(', '),
-      option.defaultText ?? (option.default === undefined ? '' : `\`${option.format(option.default)}\``),
+      option.defaultText ?? (formatted === '' ? '' : `\`${formatted}\``),
       option.description,
     ];
     return `| ${cells.map((cell) => cell.replaceAll('|', '\\|').replaceAll('\n', ' ')).join(' | ')} |`;
