@@ -63,6 +63,19 @@ export async function localDirectories(target: Target, otherwise: string): Promi
   return found.map((each) => join(data, each));
 }
 
+/** Returns the directory of a member that is running, because that of a stopped one may be out of date; otherwise the first. */
+export async function currentDirectory(directories: readonly string[]): Promise<string> {
+  if (directories.length === 1) {
+    return directories[0]!;
+  }
+  const { Observer } = await import('../../observe/mod.ts');
+  const isRunning = (directory: string): boolean =>
+    new Observer(nativePlatform(), { directories: [join(directory, 'cluster')] })
+      .observe()
+      .members.some(({ isAlive }) => isAlive);
+  return directories.find(isRunning) ?? directories[0]!;
+}
+
 /** @throws UsageError if that cannot be told, as for the private data of another user */
 function isDirectory(path: string): boolean {
   try {

@@ -10,7 +10,7 @@ import { findDevCluster } from '../../dev/mod.ts';
 import { startsWithDrive } from '../../platform/traits/mod.ts';
 import { type CommandLine, type Target, UsageError } from '../arguments.ts';
 import type { ClusterUse } from '../command.ts';
-import { localDirectories, NoLocalFiles } from './local-members.ts';
+import { currentDirectory, localDirectories, NoLocalFiles } from './local-members.ts';
 import { addressesOf, DEV, readProject, readTarget, usableTargets } from './target.ts';
 
 type Line = CommandLine<Record<string, unknown>>;
@@ -157,7 +157,7 @@ async function argumentsTaken({ takes }: ClusterUse, { words, flags }: Line, tar
     case '--members':
       return { flags: { ...flags, members: addressesOf(target) } };
     case 'directory':
-      return { words: [(await localDirectories(target, readBackup))[0]!, ...words] };
+      return { words: [await currentDirectory(await localDirectories(target, readBackup)), ...words] };
     case 'directories':
       return { words: await localDirectories(target, listMembers) };
     case 'cluster-directory':

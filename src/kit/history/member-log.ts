@@ -63,8 +63,8 @@ export class MemberLog implements Disposable {
     return this.isCommitted || position < this.last.position
       ? []
       : [
-          'This member is not running, so it is not known whether the cluster has committed the last entries of its log. A ' +
-            'running member, a standby or a backup shows only what is certain.',
+          'This member is not running, so the others may have newer data, and it is not known whether the cluster has committed the ' +
+            'last entries of its log. For the current data, read a running member or a standby.',
         ];
   }
 
