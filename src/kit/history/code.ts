@@ -38,19 +38,23 @@ export function moduleOf({ directory, module }: Source, platform: Platform): str
 /** Returns the hash of the release that is active at the end of a log. Runs no code. */
 export function releaseIn(directory: string, platform: Platform): string | undefined {
   using log = new MemberLog(platform, directory);
-  return storedIn(log)?.active;
+  return storedIn(log, true)?.active;
 }
 
 /**
  * A replay reports other faults better, and may not need the faulty part.
- * @throws AeronError DAMAGED_LOG if damage may conceal the latest release, which decides what is hidden
+ * @throws AeronError DAMAGED_LOG if damage may conceal the latest release, which decides what is hidden; INVALID_SNAPSHOT if
+ *   the caller cannot do without the snapshot, as a replay without a module
  */
-function storedIn(log: MemberLog): StoredReleases | undefined {
+function storedIn(log: MemberLog, mayIgnoreSnapshot: boolean): StoredReleases | undefined {
   try {
     return new StoredReleases(log.files, log.last.position);
   } catch (error) {
     if (AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
       throw log.unreadable(log.first.position, error);
+    }
+    if (!mayIgnoreSnapshot && AeronError.hasCode(error, 'INVALID_SNAPSHOT')) {
+      throw error;
     }
     return undefined;
   }
@@ -70,7 +74,7 @@ export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
     trustsLog: () => !note?.isUnsecured,
     onLoad: (service) => values.add(service),
   });
-  const stored = source.module === undefined ? storedIn(log) : undefined;
+  const stored = source.module === undefined ? storedIn(log, moduleOf(source, platform) !== undefined) : undefined;
   // What the latest release hides is hidden in earlier calls too.
   const latest =
     stored?.active && releases.load(stored.active, stored.files.get(stored.active)?.bytes, directory, LOAD_MS);
