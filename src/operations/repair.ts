@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECOND_NS } from '../agrona/internal.ts';
 import { askLeaderHistory } from '../cluster/admin/mod.ts';
@@ -14,6 +14,9 @@ import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { sideFiles } from './backup-folder.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
+
+const MAX_EXAMPLES: number = 5;
+
 import { lockDirectory } from './lock-directory.ts';
 import { giveOwnerOf } from './set-aside.ts';
 
@@ -46,9 +49,12 @@ export async function repair({ directory: given, confirm, ...options }: RepairOp
   const root = existsSync(given) ? realpathSync(given) : given;
   const directory = dataIn(root, platform) ?? sideFiles(root);
   if (![directory.clusterDir, directory.archiveDir].some(existsSync) || directory.has('backup.json')) {
+    const inside = existsSync(root) && statSync(root).isDirectory() ? readdirSync(root).sort() : [];
+    const found = inside.map((name) => join(given, name)).filter((path) => existsSync(join(path, 'cluster')));
+    const examples = found.slice(0, MAX_EXAMPLES).join(' or ') || 'data/bank-0';
     throw new AeronError(
       'CONFIGURATION',
-      `${given} is not the data directory of a member, such as data/bank-0, with the folders cluster and archive`,
+      `${given} is not the data directory of a member, such as ${examples}, with the folders cluster and archive`,
     );
   }
   if (readRepairNote(directory) === 'emptied') {
