@@ -1,12 +1,13 @@
 import { AeronError, type ErrorHandler, messageOf, type Procedure, SECOND_NS } from '../../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
+import { REPLACEMENT_ADVICE } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { SelfRepair } from '../member/self-repair.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import { awaitInvitation } from './await-invitation.ts';
 import { type CopyParts, copyFromLeader } from './copy-from-leader.ts';
 import { type ReadFacts, readFacts } from './facts.ts';
-import type { DamageParts } from './find-damage.ts';
+import { type DamageParts, withoutAdvice } from './find-damage.ts';
 import { type FoundLeader, findLeader, watchLeader } from './find-leader.ts';
 import { planStart, type StartPlan } from './plan.ts';
 
@@ -43,7 +44,6 @@ export function* startFromLeader(parts: StartParts): Procedure<void> {
   yield* oldLogs.settle();
   const facts = yield* readFacts(parts);
   const plan = planStart(facts);
-  const why = `${plan.reason}${facts.damageError === undefined ? '' : `: ${facts.damageError.message}`}`;
   if (plan.action === 'refuse') {
     const advice =
       'Keep its data, because it may have the only copy of calls that were answered, and see "A member cannot follow" in ' +
@@ -55,7 +55,7 @@ export function* startFromLeader(parts: StartParts): Procedure<void> {
   const isRepair = plan.action !== 'resume' && (!facts.isEmpty || facts.repairNote === 'emptied');
   if (isRepair) {
     const what = plan.action === 'wait' ? 'waits for' : 'looks for';
-    report(new ClusterEvent(`this member ${what} a leader to copy from, because ${why}`));
+    report(new ClusterEvent(`this member ${what} a leader to copy from, because ${plan.reason}${detailsOf(facts)}`));
   }
   const outcome = plan.action === 'resume' ? undefined : yield* copyWithRetries(parts, plan, facts);
   directory.replace('copy-from-leader.json', undefined);
@@ -77,6 +77,14 @@ export function* startFromLeader(parts: StartParts): Procedure<void> {
   } else if (facts.isAlone && facts.needsSnapshot) {
     directory.replace('needs-snapshot', 'alone');
   }
+}
+
+/** The advice of the error is for a member that cannot help itself. */
+function detailsOf({ damageError }: ReadFacts): string {
+  return damageError === undefined
+    ? ''
+    : `: ${withoutAdvice(damageError).split(`. ${REPLACEMENT_ADVICE}`)[0]}. No action is needed if it finds one. Otherwise start ` +
+        'the other members, or see "Damaged files" in docs/operate/troubleshooting.md';
 }
 
 /**
