@@ -92,6 +92,12 @@ describe('The schemas of a table in two releases', () => {
       'nothing to read',
     );
     assert.equal(scan(rowOf(z.string().max(100))), 'reads on');
-    assert.match(scan(rowOf(z.string().max(99))), /does not match the schema of its table/);
+    assert.match(scan(rowOf(z.string().max(99))), /does not match the schema of its table: [^;]*; set version: 2/);
+    const withField = (note: z.ZodType) => scan(rowOf(z.string()).extend({ note }) as never);
+    assert.match(
+      withField(z.string()),
+      /field 'note': .*; if the field is new, give it a default or make it optional;/,
+    );
+    assert.equal(withField(z.string().optional()), 'reads on');
   });
 });

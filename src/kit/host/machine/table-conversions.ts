@@ -136,15 +136,23 @@ export function rowProblem(old: Earlier, next: AnyService, store: TableStore, ro
   const mayQuote = path === undefined && !/^its (schema|step) /.test(violation);
   const reason = isSecret ? `field '${path}'` : mayQuote ? withoutSecrets(violation, store, row, hides) : violation;
   const problem = `${placeOfRow(store, row, hides)} does not match the schema of its table: ${reason}`;
-  return withRemedy(old, next, [problem])[0]!;
+  const isMissing = path !== undefined && !path.includes('.') && row[path] === undefined;
+  const first = isMissing ? 'if the field is new, give it a default or make it optional; otherwise ' : '';
+  return withRemedy(old, next, [problem], first)[0]!;
 }
 
-export function withRemedy(old: Pick<AnyService, 'version'>, next: AnyService, problems: readonly string[]): string[] {
+/** @param first a simpler remedy, which precedes the migration */
+export function withRemedy(
+  old: Pick<AnyService, 'version'>,
+  next: AnyService,
+  problems: readonly string[],
+  first: string = '',
+): string[] {
   const remedy =
     next.version > old.version
       ? `convert the data in migrate[${next.version - 1}]`
       : `set version: ${old.version + 1} and convert the data in migrate[${old.version}]`;
-  return problems.map((problem) => `${problem.slice(0, MAX_PROBLEM_LENGTH)}; ${remedy}`);
+  return problems.map((problem) => `${problem.slice(0, MAX_PROBLEM_LENGTH)}; ${first}${remedy}`);
 }
 
 function hiderOf(old: Earlier, next: AnyService): (name: string) => boolean {
