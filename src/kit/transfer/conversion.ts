@@ -195,9 +195,9 @@ export class Conversion {
     const ofList = list ? `. If '${list.name}' contains the rows, write only that array to the file` : '';
     const sentences = [...new Set(problems.map(({ path }) => path[0]))].map((field) => {
       const [problem] = problems.filter(({ path }) => path[0] === field).sort((a, b) => rank(b) - rank(a));
-      return this.#sentenceFor(
-        problem!,
-        entries.find((entry) => entry.field === field),
+      const entry = entries.find((each) => each.field === field);
+      return (
+        this.#sentenceFor(problem!, entry) + (entry || field === undefined ? '' : this.#adviceForAbsent(field, entries))
       );
     });
     const isOfUnion = sentences.length > 1 && problems.every(({ kind }) => kind === 'unfit');
@@ -269,6 +269,16 @@ export class Conversion {
     const problem = kind === 'changed' ? `the schema would store ${text || 'another value'} instead` : message;
     const advice = this.#adviceFor(entry, value, { path, kind, text });
     return `${this.#subjectOf(entry, path)}: ${problem}${advice === undefined ? '' : `. ${advice}`}`;
+  }
+
+  #adviceForAbsent(field: string, entries: readonly Entry[]): string {
+    const known = fieldsIn(this.#table);
+    const similar = entries.find((entry) => !known.includes(entry.field) && didYouMean(entry.name, [field]) !== '');
+    if (similar !== undefined) {
+      return `. If column '${similar.name}' is meant, rename it`;
+    }
+    const hasKey = this.#table.key.every((part) => entries.some((entry) => entry.field === part));
+    return hasKey ? '. A new row needs it; only --replace can leave it out, for a stored row' : '';
   }
 
   #adviceFor({ name, field, column, cell }: Entry, value: unknown, { path, kind, text }: Problem): string | undefined {

@@ -107,6 +107,14 @@ describe('An import with --replace', () => {
     assert.deepEqual(rows(), [FIRST, SECOND]);
   });
 
+  it('is suggested for a file that lacks a field, unless a column is misspelled', async () => {
+    const { compare, load } = filled();
+    await assert.rejects(load('id,price\n1,11'), /no column for field 'pin'.*only --replace can leave it out/);
+    await (await compare('id,price\n1,11')).replacer.apply();
+    await assert.rejects(load('id,prise,pin\n3,1,x'), /field 'price'.*If column 'prise' is meant, rename it/);
+    await load('id,price,pin\n3,1,x');
+  });
+
   it('refuses a bad or repeated row before it changes any', async () => {
     const { compare, rows } = filled();
     await assert.rejects(compare('id,price\n1,11\n2,abc'), /line 3: column 'price' has 'abc'/);
