@@ -33,13 +33,11 @@ for (const commit of ['b98a5020', 'cd6ada45', 'ab2abc82'] as const) {
 
     const start = async (id: number, dist: string) => {
       const program = join(ROOT, 'test', 'earlier', 'store', 'member.mjs');
-      const child = new Child(`member ${id} of ${dist}`, process.execPath, [
-        program,
-        dist,
-        String(id),
-        members.join(),
-        dir,
-      ]);
+      // b98a5020 takes keys such as '1.5' for array indexes, so it reads no snapshot of this state, not even its own. A slow
+      // machine would take one at a stop.
+      const variables = commit === 'b98a5020' && dist !== earlier ? { NO_SNAPSHOT_ON_STOP: '1' } : {};
+      const args = [program, dist, String(id), members.join(), dir];
+      const child = new Child(`member ${id} of ${dist}`, process.execPath, args, variables);
       processes[id] = child;
       drivers.add((await child.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!);
     };
