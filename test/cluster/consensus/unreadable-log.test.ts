@@ -79,8 +79,10 @@ describe('a cluster member that cannot read its own log', () => {
     await three.until(() => /election state 17/.test(members[0]!.describe()), 'it follows');
     assert.match(errors.join('\n'), /^0: .*has copied log and snapshots from the leader/m);
     const search = errors.find((error) => /looks for a leader to copy from/.test(error))!;
-    assert.match(search, /its log is damaged: .*No action is needed if it finds one/);
-    assert.doesNotMatch(search, /aeron repair|aeron restore/);
+    assert.match(
+      search,
+      /its log is damaged: no action is needed if it finds one\. Only if it does not: .*aeron repair/,
+    );
     await three.connect();
     three.send('add 1');
     await three.until(() => three.messages.includes('sum 2'));

@@ -1,13 +1,12 @@
 import { AeronError, type ErrorHandler, messageOf, type Procedure, SECOND_NS } from '../../../agrona/internal.ts';
 import { ArchiveError, ArchiveErrorCode } from '../../../archive/client/mod.ts';
-import { REPLACEMENT_ADVICE } from '../../files/mod.ts';
 import { ClusterError, ClusterEvent } from '../../protocol/mod.ts';
 import type { SelfRepair } from '../member/self-repair.ts';
 import type { ConsensusAdapter } from '../peers/consensus-adapter.ts';
 import { awaitInvitation } from './await-invitation.ts';
 import { type CopyParts, copyFromLeader } from './copy-from-leader.ts';
 import { type ReadFacts, readFacts } from './facts.ts';
-import { type DamageParts, withoutAdvice } from './find-damage.ts';
+import type { DamageParts } from './find-damage.ts';
 import { type FoundLeader, findLeader, watchLeader } from './find-leader.ts';
 import { planStart, type StartPlan } from './plan.ts';
 
@@ -55,7 +54,9 @@ export function* startFromLeader(parts: StartParts): Procedure<void> {
   const isRepair = plan.action !== 'resume' && (!facts.isEmpty || facts.repairNote === 'emptied');
   if (isRepair) {
     const what = plan.action === 'wait' ? 'waits for' : 'looks for';
-    report(new ClusterEvent(`this member ${what} a leader to copy from, because ${plan.reason}${detailsOf(facts)}`));
+    const damage = facts.damageError?.message;
+    const details = damage === undefined ? '' : `: no action is needed if it finds one. Only if it does not: ${damage}`;
+    report(new ClusterEvent(`this member ${what} a leader to copy from, because ${plan.reason}${details}`));
   }
   const outcome = plan.action === 'resume' ? undefined : yield* copyWithRetries(parts, plan, facts);
   directory.replace('copy-from-leader.json', undefined);
@@ -77,14 +78,6 @@ export function* startFromLeader(parts: StartParts): Procedure<void> {
   } else if (facts.isAlone && facts.needsSnapshot) {
     directory.replace('needs-snapshot', 'alone');
   }
-}
-
-/** The advice of the error is for a member that cannot help itself. */
-function detailsOf({ damageError }: ReadFacts): string {
-  return damageError === undefined
-    ? ''
-    : `: ${withoutAdvice(damageError).split(`. ${REPLACEMENT_ADVICE}`)[0]}. No action is needed if it finds one. Otherwise start ` +
-        'the other members, or see "Damaged files" in docs/operate/troubleshooting.md';
 }
 
 /**
