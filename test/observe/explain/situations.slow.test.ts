@@ -130,12 +130,18 @@ describe('aeron explain, for simulated members, names the cause of', () => {
       // The others have begun to elect another leader, and then run the same.
       findings.filter(({ cause }) => cause !== 'unfinished election').map(({ sentence }) => sentence),
     );
-    const busyFor = (time: string) =>
-      `Service 0 has been busy with onSessionMessage for ${time} on members 0, 1 and 2: everything else in its thread waits.`;
-    assert.deepEqual(after4s, [busyFor('4.0 s')]);
-    assert.deepEqual(after15s, [busyFor('15 s')]);
-    assert.equal(afterwards!.length, 1);
+    const busyFor = (time: string, who: string) =>
+      `Service 0 has been busy with onSessionMessage for ${time} on ${who}: everything else in its thread waits.`;
+    // The leader is blocked before it announces the commit, so the others apply the call after they have replaced it.
+    assert.deepEqual(after4s, [busyFor('4.0 s', 'member 0')]);
+    assert.deepEqual(after15s, [busyFor('15 s', 'members 0, 1 and 2')]);
+    assert.deepEqual(afterwards!.slice(1), ['Member 0 is unhealthy.']);
     assert.match(afterwards![0]!, /^Service 0 has taken up to 2\d s for onSessionMessage on members 0, 1 and 2: /);
+    await stage.pass(35);
+    assert.deepEqual(
+      explainFrom(stage.members, DIRECTORIES).findings.map(({ cause }) => cause),
+      ['slow service'],
+    );
   });
 
   it('a pause that is over', async () => {
