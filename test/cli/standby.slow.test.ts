@@ -17,6 +17,8 @@ const PORT = ownPorts();
 const MEMBERS = [`localhost:${PORT}`];
 const MODULE = join(ROOT, 'build/test/kit/ledger.js');
 const PAGE = readFileSync(join(ROOT, 'docs/operate/standbys.md'), 'utf8');
+/** Only the CLI reference describes backups in one file. */
+const OF_REFERENCE = /ledger\.tar\.gz/;
 
 describe('the commands of docs/operate/standbys.md', () => {
   const place = new Place();
@@ -28,7 +30,7 @@ describe('the commands of docs/operate/standbys.md', () => {
 
   /** Starts a command of the page, with the addresses and files of this test. */
   const start = (command: string, module = MODULE) => {
-    assert(PAGE.includes(`    npx aeron ${command}\n`), `the page has no '${command}'`);
+    assert(PAGE.includes(`    npx aeron ${command}\n`) || OF_REFERENCE.test(command), `the page has no '${command}'`);
     notRun.delete(command);
     const words = command
       .replace('a:9000,b:9000,c:9000', MEMBERS.join())
