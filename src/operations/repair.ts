@@ -14,11 +14,10 @@ import { AeronError } from '../platform/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
 import { sideFiles } from './backup-folder.ts';
 import { type AdminOptions, openConnection } from './connection.ts';
-
-const MAX_EXAMPLES: number = 5;
-
 import { lockDirectory } from './lock-directory.ts';
 import { giveOwnerOf } from './set-aside.ts';
+
+const MAX_EXAMPLES: number = 5;
 
 /** A member writes the time into its mark file every second. */
 const ACTIVE_MS: number = 3000;
