@@ -38,22 +38,25 @@ export function moduleOf({ directory, module }: Source, platform: Platform): str
 /** Returns the hash of the release that is active at the end of a log. Runs no code. */
 export function releaseIn(directory: string, platform: Platform): string | undefined {
   using log = new MemberLog(platform, directory);
-  return storedIn(log, true)?.active;
+  return storedIn(log)?.active;
 }
 
 /**
- * A replay reports other faults better, and may not need the faulty part.
- * @throws AeronError DAMAGED_LOG if damage may conceal the latest release, which decides what is hidden; INVALID_SNAPSHOT if
- *   the caller cannot do without the snapshot, as a replay without a module
+ * Reads the log instead of a damaged or missing snapshot. A replay reports other faults better, and may not need the faulty part.
+ * @throws AeronError DAMAGED_LOG or INVALID_SNAPSHOT if damage may conceal the latest release, which decides what is hidden
  */
-function storedIn(log: MemberLog, mayIgnoreSnapshot: boolean): StoredReleases | undefined {
+function storedIn(log: MemberLog, skipped = 0): StoredReleases | undefined {
   try {
-    return new StoredReleases(log.files, log.last.position);
+    return new StoredReleases(log.files, log.last.position, skipped);
   } catch (error) {
     if (AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
       throw log.unreadable(log.first.position, error);
     }
-    if (!mayIgnoreSnapshot && AeronError.hasCode(error, 'INVALID_SNAPSHOT')) {
+    const hasEarlierStart = (log.snapshots.at(-1 - skipped)?.position ?? 0) > log.first.position;
+    if (hasEarlierStart && AeronError.is(error) && /^(INVALID_SNAPSHOT|MISSING_SEGMENT|ENOENT)$/.test(error.code)) {
+      return storedIn(log, skipped + 1);
+    }
+    if (AeronError.hasCode(error, 'INVALID_SNAPSHOT')) {
       throw error;
     }
     return undefined;
@@ -74,7 +77,7 @@ export async function loadCode(source: Source, log: MemberLog): Promise<Code> {
     trustsLog: () => !note?.isUnsecured,
     onLoad: (service) => values.add(service),
   });
-  const stored = source.module === undefined ? storedIn(log, moduleOf(source, platform) !== undefined) : undefined;
+  const stored = source.module === undefined ? storedIn(log) : undefined;
   // What the latest release hides is hidden in earlier calls too.
   const latest =
     stored?.active && releases.load(stored.active, stored.files.get(stored.active)?.bytes, directory, LOAD_MS);

@@ -40,9 +40,12 @@ export class StoredReleases {
   /** Hashes by the position of their pause. */
   readonly #prepared = new Map<number, string>();
 
-  /** @throws AeronError INVALID_SNAPSHOT; as `readEntries` */
-  constructor(member: MemberFiles, end = Infinity) {
-    const snapshot = member.snapshotsOf(0).at(-1);
+  /**
+   * @param skipped the number of latest snapshots to ignore
+   * @throws AeronError INVALID_SNAPSHOT; as `readEntries`
+   */
+  constructor(member: MemberFiles, end = Infinity, skipped = 0) {
+    const snapshot = member.snapshotsOf(0).at(-1 - skipped);
     const stored = snapshot && snapshotWithReleases(member, snapshot.recordingId);
     if (stored !== undefined) {
       this.#onSnapshot(stored);
