@@ -31,6 +31,8 @@ export class FakeView implements MemberView {
   readonly ingressEndpoints = '';
   readonly intake = 'take';
   readonly isSnapshotDue = false;
+  readonly isHandingOver = false;
+  readonly defersSnapshots = false;
   readonly rateShare = 1;
   readonly offersCopies = true;
   readonly time = 0n;

@@ -138,6 +138,22 @@ describe('a leader that hands over', () => {
     assert.equal(three.cluster.leader?.id, 1);
   });
 
+  it('waits for one snapshot, and refuses the requests that would keep it waiting', async () => {
+    const three = await withLateService(0);
+    const leader = three.cluster.leader!;
+    three.world.after(500 * MILLISECOND_NS, leader.pauseComponent('service-0'));
+    await settled(three, three.client.takeSnapshot());
+    await three.settle(100 * MILLISECOND_NS);
+    const later = Promise.allSettled(Array.from({ length: 5 }, () => three.client.takeSnapshot()));
+    await three.settle(100 * MILLISECOND_NS);
+    assert.equal(transfer(leader, '2'), '0 Member [0]: member 2 leads');
+    for (const outcome of await settled(three, later)) {
+      assert.match(String(outcome.status === 'rejected' && outcome.reason), /being transferred: ask the next leader/);
+    }
+    await three.leader();
+    await settled(three, three.client.takeSnapshot());
+  });
+
   it('does so for the tool, which says why when it does not', async () => {
     const three = new ThreeMembers();
     await three.connect();

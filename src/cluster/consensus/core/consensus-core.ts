@@ -260,6 +260,11 @@ export class ConsensusCore {
     return this.#snapshots.isDue && !this.#handOver.isUnderWay;
   }
 
+  /** Whether a requested snapshot has to wait, because a transfer has waited for the previous one. */
+  get defersSnapshots(): boolean {
+    return this.#handOver.precedesSnapshots;
+  }
+
   /**
    * Whether backups and other members may copy from this one. In an election, they may only when a member has to: the
    * election may need that member to end.

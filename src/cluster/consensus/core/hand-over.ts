@@ -1,4 +1,4 @@
-import { formatDuration, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
+import { formatDuration, MILLISECOND_NS, NULL_VALUE, SECOND_NS } from '../../../agrona/internal.ts';
 import { ConsensusModuleState } from '../../protocol/mod.ts';
 import type { ChangeEnded } from './actions.ts';
 import { MAX_SUCCESSOR_LAG_NS, NORMAL_BACKLOG_NS } from './backlogs.ts';
@@ -33,6 +33,7 @@ export class HandOver {
   #named: ClusterMember | undefined = undefined;
   #deadlineNs = 0;
   #startNs: number = 0;
+  #hasWaitedForSnapshot = false;
   /** The commit position at the request. Clients do not wait for a member that lacks even that. */
   #startPosition = 0;
   /** The end of the log when the leader stepped down. */
@@ -53,6 +54,11 @@ export class HandOver {
     return this.#phase === 'draining';
   }
 
+  /** Whether requests for a snapshot come after this transfer. Otherwise, a series of them could prevent every transfer. */
+  get precedesSnapshots(): boolean {
+    return this.isUnderWay && this.#hasWaitedForSnapshot;
+  }
+
   /**
    * Called on a leader.
    * @param memberId the successor; -1 for any
@@ -71,6 +77,7 @@ export class HandOver {
       this.#named = state.member(memberId);
       this.#deadlineNs = state.nowNs + state.config.leaderHeartbeatTimeoutNs;
       this.#startNs = state.nowNs;
+      this.#hasWaitedForSnapshot = false;
       this.#startPosition = state.commitPosition;
     }
   }
@@ -114,6 +121,7 @@ export class HandOver {
     if (this.#phase === 'catching up' && state.moduleState === ConsensusModuleState.SNAPSHOT) {
       const laterNs = Math.min(state.nowNs + state.config.leaderHeartbeatTimeoutNs, this.#startNs + SNAPSHOT_WAIT_NS);
       this.#deadlineNs = Math.max(this.#deadlineNs, laterNs);
+      this.#hasWaitedForSnapshot = true;
     }
     if (state.nowNs >= this.#deadlineNs) {
       this.#giveUp(isActive);
@@ -170,9 +178,10 @@ export class HandOver {
     this.#phase = undefined;
     const who = this.#named === undefined ? 'no other member has' : `member ${this.#named.id} has not`;
     const within = `within ${formatDuration(state.config.leaderHeartbeatTimeoutNs)} (leaderHeartbeatTimeoutNs)`;
+    const waitedNs = Math.round((this.#deadlineNs - this.#startNs) / MILLISECOND_NS) * MILLISECOND_NS;
     const why = isActive
       ? `${who} caught up ${within}: check that it runs, and that its disk has space`
-      : `it was busy with a snapshot, or suspended, and was not free after ${formatDuration(this.#deadlineNs - this.#startNs)}: try again later`;
+      : `it was busy with a snapshot, or suspended, and was not free after ${formatDuration(waitedNs)}: try again later`;
     state.endChange('REFUSED', `member ${state.thisMember.id} continues to lead, because ${why}`);
   }
 

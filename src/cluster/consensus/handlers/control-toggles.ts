@@ -90,7 +90,7 @@ export class ControlToggles {
         }
         return 1;
       case ClusterControlToggle.SNAPSHOT: {
-        if (snapshots.isUnfinished) {
+        if (snapshots.isUnfinished || view.defersSnapshots) {
           return 0;
         }
         const { DEFAULT, STANDBY_SNAPSHOT } = ClusterActionFlags;

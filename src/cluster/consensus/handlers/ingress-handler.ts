@@ -232,7 +232,7 @@ export class IngressHandler implements IngressListener {
     readonly header: Header;
   }): void {
     const { correlationId, requestType } = request;
-    const { authorisation, controlToggle, egress } = this.#p;
+    const { authorisation, controlToggle, egress, view } = this.#p;
     const session = this.#sessionOf(request.leadershipTermId, request.clusterSessionId, request.header);
     if (session === undefined) {
       return;
@@ -251,6 +251,10 @@ export class IngressHandler implements IngressListener {
       this.#transferLeadership(session, correlationId, request.payload);
     } else if (requestType !== AdminRequestType.SNAPSHOT) {
       egress.adminResponse(session, correlationId, requestType, 'ERROR', `Unknown request type: ${name}`);
+    } else if (view.defersSnapshots) {
+      // The election would reset the toggle, after the client was told that its snapshot is coming.
+      const message = 'A snapshot has just been taken, and the leadership is being transferred: ask the next leader';
+      egress.adminResponse(session, correlationId, requestType, 'ERROR', message);
     } else if (controlToggle.compareAndSet(ClusterControlToggle.NEUTRAL, ClusterControlToggle.SNAPSHOT)) {
       egress.adminResponse(session, correlationId, requestType, 'OK', '');
     } else {

@@ -164,6 +164,10 @@ export class MemberCore implements MemberView {
     return this.#core?.isSnapshotDue === true;
   }
 
+  get defersSnapshots(): boolean {
+    return this.#core?.defersSnapshots === true;
+  }
+
   /** See `Leadership.keepsLog`. */
   get keepsLog(): boolean {
     return this.#core?.keepsLog === true;

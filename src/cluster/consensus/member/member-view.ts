@@ -23,6 +23,10 @@ export interface MemberView {
   readonly rateShare: number;
   /** Whether this member has to take a snapshot by itself when it is the leader. */
   readonly isSnapshotDue: boolean;
+  /** Whether this member is transferring the leadership. */
+  readonly isHandingOver: boolean;
+  /** Whether a requested snapshot has to wait for a transfer of the leadership. */
+  readonly defersSnapshots: boolean;
   /** Whether backups and other members may copy from this one now. */
   readonly offersCopies: boolean;
   /** The state of the consensus module. */
