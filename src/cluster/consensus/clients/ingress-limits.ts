@@ -42,7 +42,8 @@ export class IngressLimits {
     }
   }
 
-  poll(nowNs: number, leadershipTermId: number): void {
+  /** @param isHandingOver a transfer empties the queues into the log, which does not show that the load is gone */
+  poll(nowNs: number, leadershipTermId: number, isHandingOver = false): void {
     if (nowNs - this.#sentNs < INTERVAL_NS) {
       return;
     }
@@ -54,7 +55,7 @@ export class IngressLimits {
         this.#limits.delete(session);
         continue;
       }
-      const hasQueue = this.#hasQueue(session);
+      const hasQueue = isHandingOver || this.#hasQueue(session);
       limit.allowance = limit.allowance * (hasQueue ? decay : GROWTH) + image.position - limit.position;
       limit.allowance = Math.min(limit.allowance, image.termBufferLength);
       limit.position = image.position;

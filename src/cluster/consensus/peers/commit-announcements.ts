@@ -19,7 +19,7 @@ const PACED_URGENT_WORK_NS: number = (PACED_INTERVAL_NS - PACED_WAIT_NS) / 2;
 
 export interface CommitAnnouncementsParts {
   readonly context: Pick<ConsensusModuleContext, 'leaderHeartbeatIntervalNs'>;
-  readonly view: Pick<MemberView, 'isInElection' | 'nowNs' | 'state'> & { readonly isHandingOver: boolean };
+  readonly view: Pick<MemberView, 'isHandingOver' | 'isInElection' | 'nowNs' | 'state'>;
   readonly links: Pick<MemberLinks, 'send'>;
   readonly backlog: Pick<Backlog, 'nsOf'>;
 }

@@ -105,7 +105,7 @@ export class ClientSide {
     let workCount = this.ingress.poll(nowNs) + sessions.processTurnedAway(nowNs, view);
     if (!view.isInElection && view.isLeader && state.is(ConsensusModuleState.ACTIVE)) {
       workCount += sessions.processPending(nowNs, view.leadershipTermId) + sessions.check(nowNs, view);
-      this.#limits.poll(nowNs, view.leadershipTermId);
+      this.#limits.poll(nowNs, view.leadershipTermId, view.isHandingOver);
       this.#heldTime.setRelease(Math.floor(this.admission.heldNs / MILLISECOND_NS));
       if (this.#base.roster.hasChanged) {
         this.#tellMembers();

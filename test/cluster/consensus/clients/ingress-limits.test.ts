@@ -4,7 +4,8 @@ import { IngressLimits } from '../../../../src/cluster/consensus/clients/ingress
 
 const MS = 1_000_000;
 
-it('A limit lasts a second, even if the queue has gone before its first announcement', () => {
+/** Returns the announced durations of a limit whose queue is gone at once. */
+function durationsOfLimit({ isHandingOver = false } = {}): number[] {
   let waitedNs = 50 * MS;
   const durationsMs: number[] = [];
   const limits = new IngressLimits({ isOverloaded: true, waitedNs: () => waitedNs } as never, {
@@ -13,7 +14,15 @@ it('A limit lasts a second, even if the queue has gone before its first announce
   limits.onHeld({ isOpen: true } as never, { position: 64, termBufferLength: 65_536 } as never);
   waitedNs = 0;
   for (let nowMs = 500; nowMs <= 2500; nowMs += 500) {
-    limits.poll(nowMs * MS, 0);
+    limits.poll(nowMs * MS, 0, isHandingOver);
   }
-  assert.deepEqual(durationsMs, [1000, 500, 0]);
+  return durationsMs;
+}
+
+it('A limit lasts a second, even if the queue has gone before its first announcement', () => {
+  assert.deepEqual(durationsOfLimit(), [1000, 500, 0]);
+});
+
+it('A limit outlasts a transfer, which empties the queue', () => {
+  assert.deepEqual(durationsOfLimit({ isHandingOver: true }), [1000, 1000, 1000, 1000, 1000]);
 });
