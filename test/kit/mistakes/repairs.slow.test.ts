@@ -231,7 +231,8 @@ describe('A damaged member', () => {
     await site.pass(3000);
     site.flip(damaged, note!);
     await reported(site, /unhealthy: its log or its latest snapshot is damaged/);
-    assert.equal(await site.pass(5000, () => !damaged.isRunning), false);
+    await site.pass(5000);
+    assert.deepEqual(told(site, new RegExp(`^member ${damaged.id} starts|has damaged files`)), []);
     await site.mustWrite();
   });
 

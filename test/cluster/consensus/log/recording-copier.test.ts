@@ -24,7 +24,11 @@ class CopierUnderTest {
     context: contextOfThree({ replicationProgressTimeoutNs: 50, replicationProgressIntervalNs: 1 }),
     aeron: { nextCorrelationId: () => 1 },
     archive: {
-      context: { aeron: {}, messageTimeoutNs: 5, platform: { clock: { nanoTime: () => 0 } } },
+      context: {
+        aeron: { countersReader: { findAllocated: () => -1 } },
+        messageTimeoutNs: 5,
+        platform: { clock: { nanoTime: () => 0 } },
+      },
       replicate: (recordingId: number) => {
         assert(!this.unknownIds.includes(recordingId), 'unknown recording');
         return this.#ask(`replicate ${recordingId}`, REPLICATION_ID);
@@ -84,6 +88,22 @@ describe('the copy of a recording from another member', () => {
     steps.next();
     assert.deepEqual(steps.next(), { done: true, value: 3 });
     assert.deepEqual(under.asked, ['replicate 0']);
+  });
+
+  it('is continued while it grows, and fails when it keeps ending at one position', () => {
+    const under = new CopierUnderTest();
+    under.stopPositions.push(1024, ...Array.from({ length: 20 }, () => 2048));
+    const steps = under.copier.copyRecording(OTHER_ARCHIVE, { recordingId: 0, stopPosition: 4096 }, 'LEADER_SNAPSHOT');
+    assert.throws(
+      () => {
+        while (under.stopPositions.length > 0) {
+          steps.next();
+          under.signal(RecordingSignal.REPLICATE_END, -1);
+        }
+      },
+      { code: 'REPLICATION_FAILED', message: /keeps ending at position 2048/ },
+    );
+    assert.equal(under.asked.length, 5);
   });
 
   it('is removed when another snapshot of the same set cannot be copied', () => {
