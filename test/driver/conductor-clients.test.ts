@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
+import { ClientCommandAdapter } from '../../src/driver/conductor/client-command-adapter.ts';
 import {
   CorrelatedMessageFlyweight,
   CounterMessageFlyweight,
@@ -10,6 +11,7 @@ import {
   SystemCounterDescriptor,
 } from '../../src/protocol/internal.ts';
 import { type CommandClient, DriverFixture, Event, SECOND } from './command-client.ts';
+import { IPC, SteppedDriver } from './stepped-driver.ts';
 
 describe('clients of a driver', () => {
   let fixture: DriverFixture;
@@ -45,6 +47,19 @@ describe('clients of a driver', () => {
       fixture.passNs(SECOND);
     }
     assert.equal(fixture.logFiles().length, 1);
+  });
+
+  it('remain connected if the driver was paused just before it read their first command', (test) => {
+    const driver = new SteppedDriver();
+    const pause = () => {
+      driver.world.advance(20 * SECOND);
+      driver.client.addSubscription(IPC);
+      return 0;
+    };
+    test.mock.method(ClientCommandAdapter.prototype, 'resume', pause, { times: 1 });
+    driver.settle();
+    driver.client.await(Event.ON_COUNTER_READY, { correlationId: driver.client.clientId });
+    assert(driver.client.sawNothing(Event.ON_CLIENT_TIMEOUT));
   });
 
   it('lose all of their resources when they die, and other clients lose none', () => {

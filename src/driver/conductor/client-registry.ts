@@ -19,17 +19,22 @@ export class ClientRegistry {
   }
 
   onKeepalive(clientId: number): void {
-    this.#resources.findClient(clientId)?.onKeepalive(this.#ctx.cachedEpochClock.epochTimeMs());
+    this.#resources.findClient(clientId)?.onKeepalive(this.#nowMs);
   }
 
   onClose(clientId: number): void {
     this.#resources.findClient(clientId)?.onClose();
   }
 
+  /** Not the cached time: if the process was paused during this duty cycle, the client would time out in the next one. */
+  get #nowMs(): number {
+    return this.#ctx.platform.clock.epochTimeMs();
+  }
+
   #add(clientId: number): AeronClient {
     const ctx = this.#ctx;
     const heartbeat = allocateClientHeartbeat(ctx.countersManager, clientId);
-    heartbeat.setRelease(ctx.cachedEpochClock.epochTimeMs());
+    heartbeat.setRelease(this.#nowMs);
     const client = new AeronClient(clientId, ctx.clientLivenessTimeoutNs, heartbeat);
     this.#resources.clients.push(client);
     ctx.clientProxy.onCounterReady(clientId, heartbeat.id);
