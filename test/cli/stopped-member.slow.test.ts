@@ -5,11 +5,10 @@ import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
 import { connect, type Service } from '../../src/kit/mod.ts';
 import { buildRelease, ClusterAdmin } from '../../src/operations/mod.ts';
-import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { MemberFiles } from '../../src/replay/mod.ts';
 import { SourceProject } from '../dev/source-project.ts';
 import { Child } from '../interop/child.ts';
 import { serve } from '../kit/bundled-serve.ts';
+import { snapshotFileIn } from '../kit/history/served.ts';
 import { ownPorts } from '../ports.ts';
 import { Place, until } from '../robustness/place.ts';
 import { issue, MEMBER } from '../security/keys.ts';
@@ -20,12 +19,6 @@ export const shop = defineService({
   state: () => ({ total: 0 }),
   commands: { add: (state, amount: number) => (state.total += amount) },
 });`;
-
-function snapshotFileIn(directory: string): string | undefined {
-  using files = new MemberFiles(nativePlatform(), directory);
-  const snapshot = files.snapshotsOf(0).at(-1);
-  return snapshot && join(files.archiveDir, `${snapshot.recordingId}-0.rec`);
-}
 
 describe('commands on a machine whose first member is stopped', () => {
   const place = new Place();

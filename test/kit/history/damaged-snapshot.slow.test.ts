@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { type Moment, openState, releaseIn } from '../../../src/kit/history/mod.ts';
 import { connect, type Service } from '../../../src/kit/mod.ts';
 import { buildRelease, ClusterAdmin } from '../../../src/operations/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
-import { MemberFiles } from '../../../src/replay/mod.ts';
 import { SourceProject } from '../../dev/source-project.ts';
 import { ownPorts } from '../../ports.ts';
 import { Place, until } from '../../robustness/place.ts';
 import { issue, MEMBER } from '../../security/keys.ts';
 import { serve } from '../bundled-serve.ts';
-import { describeLog } from './served.ts';
+import { describeLog, snapshotFileIn } from './served.ts';
 
 const safe = (hidden: string[]) => `import { defineService } from 'aeron-ts/kit';
 export const safe = defineService({
@@ -22,12 +20,6 @@ export const safe = defineService({
   state: () => ({ owner: 'ada', pin: '' }),
   commands: { set: (state, pin) => void (state.pin = pin) },
 });`;
-
-function snapshotFileIn(directory: string): string | undefined {
-  using files = new MemberFiles(nativePlatform(), directory);
-  const snapshot = files.snapshotsOf(0).at(-1);
-  return snapshot && join(files.archiveDir, `${snapshot.recordingId}-0.rec`);
-}
 
 function flipBit(path: string): void {
   const bytes = readFileSync(path);

@@ -6,6 +6,7 @@ import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
 import { MemberLog } from '../../../src/kit/history/member-log.ts';
 import { connect, type ServeOptions, type Service } from '../../../src/kit/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
+import { MemberFiles } from '../../../src/replay/mod.ts';
 import { ownPorts } from '../../ports.ts';
 import type { Place } from '../../robustness/place.ts';
 import { serve } from '../bundled-serve.ts';
@@ -20,6 +21,12 @@ export function temporaryDirectory(place: Place): string {
 export function describeLog({ directory }: { directory: string }) {
   using log = new MemberLog(nativePlatform(), directory);
   return { first: log.first, last: log.last, isCommitted: log.isCommitted };
+}
+
+export function snapshotFileIn(directory: string): string | undefined {
+  using files = new MemberFiles(nativePlatform(), directory);
+  const snapshot = files.snapshotsOf(0).at(-1);
+  return snapshot && join(files.archiveDir, `${snapshot.recordingId}-0.rec`);
 }
 
 /** Serves a service as a single member with short terms, and connects a client. */

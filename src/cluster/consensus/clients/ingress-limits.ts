@@ -43,7 +43,7 @@ export class IngressLimits {
   }
 
   /** @param isHandingOver a transfer empties the queues into the log, which does not show that the load is gone */
-  poll(nowNs: number, leadershipTermId: number, isHandingOver = false): void {
+  poll(nowNs: number, leadershipTermId: number, isHandingOver: boolean): void {
     if (nowNs - this.#sentNs < INTERVAL_NS) {
       return;
     }
