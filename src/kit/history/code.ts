@@ -49,15 +49,17 @@ function storedIn(log: MemberLog, skipped = 0): StoredReleases | undefined {
   try {
     return new StoredReleases(log.files, log.last.position, skipped);
   } catch (error) {
-    if (AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
-      throw log.unreadable(log.first.position, error);
-    }
+    const isMissing = AeronError.hasCode(error, 'MISSING_SEGMENT') || AeronError.hasCode(error, 'ENOENT');
+    const isInvalid = AeronError.hasCode(error, 'INVALID_SNAPSHOT');
     const hasEarlierStart = (log.snapshots.at(-1 - skipped)?.position ?? 0) > log.first.position;
-    if (hasEarlierStart && AeronError.is(error) && /^(INVALID_SNAPSHOT|MISSING_SEGMENT|ENOENT)$/.test(error.code)) {
+    if ((isMissing || isInvalid) && hasEarlierStart) {
       return storedIn(log, skipped + 1);
     }
-    if (AeronError.hasCode(error, 'INVALID_SNAPSHOT')) {
+    if (isInvalid) {
       throw error;
+    }
+    if (isMissing || AeronError.hasCode(error, 'DAMAGED_RECORDING')) {
+      throw log.unreadable(log.first.position, error);
     }
     return undefined;
   }

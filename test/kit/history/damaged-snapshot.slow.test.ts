@@ -46,16 +46,24 @@ describe('A field that only the latest release hides', () => {
       credentials: JSON.stringify(MEMBER),
       fileSyncLevel: 0,
       snapshotOnStop: false,
+      node: {
+        archive: { segmentFileLength: 256 * 1024 },
+        consensusModule: { logChannel: 'aeron:udp?term-length=128k', purgeLog: false },
+      },
     });
     place.onClear(member.close);
     const operator = { members, credentials: JSON.stringify(issue('operator:ops')) };
-    await using client = await connect<Service<unknown, { set(state: unknown, pin: string): void }, object>>(operator);
+    await using client = await connect<Service<unknown, { set(state: unknown, pin: string): void }, object>>({
+      ...operator,
+      maxMessageLength: 8192,
+    });
     await client.set('1234');
     early = describeLog({ directory: original }).last;
     const { release } = await buildRelease(project.pathOf('release.js'));
     hash = release.hash;
     const admin = new ClusterAdmin(operator);
     await admin.deploy(release.bytes, { compare: false });
+    await Promise.all(Array.from({ length: 400 }, () => client.set('-'.repeat(4000))));
     await admin.snapshot();
     await until('a snapshot', () => snapshotFileIn(original));
     await client.close();
@@ -76,4 +84,12 @@ describe('A field that only the latest release hides', () => {
       assert.equal(releaseIn(directory, nativePlatform()), hash);
     });
   }
+
+  it('is not shown if a part of the log is missing as well, which may have a later release', async () => {
+    const directory = project.pathOf('gap');
+    cpSync(original, directory, { recursive: true });
+    rmSync(snapshotFileIn(directory)!);
+    rmSync(project.pathOf('gap/archive/0-524288.rec'));
+    await assert.rejects(openState({ directory }, { at: early }), { code: 'DAMAGED_LOG', message: /0-524288\.rec/ });
+  });
 });
