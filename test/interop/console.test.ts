@@ -59,7 +59,7 @@ describe('the console', () => {
         'a leader, and that all members record more',
         ({ headline, members }) =>
           leaderIn(headline) !== undefined &&
-          members.every(({ view }, i) => view.appendPosition! > first.members[i]!.view.appendPosition! + 100_000),
+          members.every(({ view }, i) => view.appendPosition! > (first.members[i]!.view.appendPosition ?? 0) + 100_000),
       );
       const old = leaderIn(headline)!;
       await Promise.all([cluster.members[old]!.kill(), services[old]!.kill()]);
