@@ -81,8 +81,8 @@ const code = {
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },
   platform: 'node',
-  external: ['@sqlite.org/sqlite-wasm', 'acorn', 'age-encryption', 'aws4fetch', /^csv-parse/, 'esbuild', 'jose', 'ws'],
-  transform: { target: 'es2022' },
+  external: ['@sqlite.org/sqlite-wasm', 'acorn', 'age-encryption', 'aws4fetch', /^csv-parse/, 'esbuild', 'ignore', 'jose', /^modern-tar/, 'ws'],
+  transform: { target: 'node26' },
   // Whoever imports something of these modules loads all of it. Otherwise there would be three times as many files.
   treeshake: { moduleSideEffects: [{ test: pathPattern(`/src/(${modules.join('|')})/`), sideEffects: true }] },
   output: {

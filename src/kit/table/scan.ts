@@ -71,6 +71,7 @@ export class Scan extends ViewIterator<Row> {
    * Returns up to this number of further rows.
    * @param isUnread whether only the encoder gets the array, before the table changes. Its elements may then be stand-ins.
    */
+  // @ts-expect-error It hides the iterator helper, and stored entries depend on that.
   take(most: number, isUnread: boolean = false): Row[] {
     const { store, range, read } = this;
     const wanted = Math.min(most, range.limit - this.taken);
