@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { enforceWindowsFileRules } from '../src/platform/simulated/windows-file-rules.ts';
-import { formatStoryLine, type SeedOutcome, type TraceEvent } from '../src/simulation/internal.ts';
+import { formatStoryLine, type TraceEvent } from '../src/simulation/internal.ts';
 import { ALL_SUITES } from '../test/simulation/all-suites.ts';
+import type { SeedOutcome } from '../test/simulation/suites/suite.ts';
 
 type Suite = (typeof ALL_SUITES)[number];
 

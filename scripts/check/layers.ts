@@ -192,7 +192,7 @@ const MODULES: Readonly<Record<string, Module>> = {
   deployment: { imports: 'all', folders: 'artifact tasks machines kubernetes', access: 'node', libraries: ['acorn'] },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   'simulation/test-log': { imports: ['platform', 'agrona'], access: 'globals' },
-  simulation: { imports: 'all', folders: 'transport archive cluster standby testing' },
+  simulation: { imports: 'all', folders: 'testing' },
   cli: {
     imports: 'all',
     folders: 'output doctor streams components deployment targets cluster service transfer',

@@ -1052,7 +1052,6 @@ export const ERROR_CODES = {
     'The message shows what is there instead.',
   ],
   UNKNOWN_SUBSCRIPTION: ['Driver or archive have no subscription of this id, or it was closed.', 'Add it again.'],
-  UNKNOWN_SUITE: ['There is no simulation of this name.', 'The message lists those that exist.'],
   UNKNOWN_TERM: [
     'The recording log has no entry for this leadership term.',
     'Restart the member. If the error comes back, run `aeron repair`: it then copies the log from the others.',

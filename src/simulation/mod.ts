@@ -32,7 +32,6 @@
  * @module aeron-ts/simulation
  */
 
-export * from './deprecated.ts';
 export {
   type CrashOptions,
   type DiskFaults,

@@ -1,6 +1,6 @@
 import { messageOf } from '../agrona/internal.ts';
+import { InvariantError } from './invariant-error.ts';
 import { formatStoryLine, type StoryLine } from './story.ts';
-import { InvariantError } from './suite.ts';
 
 /** The options of `simulate` that reproduce a run. */
 export interface RunSize<Fault extends string = string> {

@@ -8,7 +8,7 @@ import {
   findNonlinearizable,
   type Operation,
   type SequentialModel,
-} from '../../src/simulation/cluster/linearizability.ts';
+} from '../simulation/suites/cluster/linearizability.ts';
 import { SimulatedService } from './simulated-service.ts';
 
 const counter = defineService({

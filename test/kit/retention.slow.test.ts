@@ -13,8 +13,8 @@ import {
   SimulatedMediaDriver,
   SimulatedWorld,
 } from '../../src/simulation/mod.ts';
-import { onHost, SimulatedStandby } from '../../src/simulation/standby/simulated-standby.ts';
 import { IDLE_NS } from '../idle-time.ts';
+import { onHost, SimulatedStandby } from '../simulation/suites/standby/simulated-standby.ts';
 
 const SECONDS = 16;
 const [ERIKA, OTHER] = ['erika@example.org', 'other@example.org'];

@@ -4,8 +4,8 @@ import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { ClusterControlToggle, type Limit } from '../../src/cluster/protocol/mod.ts';
 import { diagnose, type Observation, Observer, renderMetrics } from '../../src/observe/mod.ts';
 import type { SimulatedMember } from '../../src/simulation/mod.ts';
-import { onHost } from '../../src/simulation/standby/simulated-standby.ts';
 import { ThreeMembers } from '../cluster/consensus/three-members.ts';
+import { onHost } from '../simulation/suites/standby/simulated-standby.ts';
 
 const MS = 1e6;
 const KIB = 1024;

@@ -7,10 +7,10 @@ import type { AnyService } from '../../src/kit/definition/mod.ts';
 import { KitService } from '../../src/kit/host/mod.ts';
 import { defineService } from '../../src/kit/mod.ts';
 import { type MemberView, type Observation, Observer, renderMetrics } from '../../src/observe/mod.ts';
-import { onHost } from '../../src/simulation/standby/simulated-standby.ts';
 import { HEALTHY } from '../cli/doctor/healthy-facts.ts';
 import { member, observation, reporting } from '../console/observations.ts';
 import { SimulatedService } from '../kit/simulated-service.ts';
+import { onHost } from '../simulation/suites/standby/simulated-standby.ts';
 
 class ReportingService extends KitService {
   constructor(service: AnyService, ingressEndpoints: readonly string[] = []) {

@@ -11,10 +11,10 @@ import {
   SimulatedMediaDriver,
   SimulatedWorld,
 } from '../../src/simulation/mod.ts';
-import { onHost, SimulatedStandby, snapshotsOn } from '../../src/simulation/standby/simulated-standby.ts';
-import { stepUntil } from '../../src/simulation/standby/step-until.ts';
-import { Writer } from '../../src/simulation/standby/writer.ts';
 import { PurgingMembers, snapshotsOf } from '../cluster/consensus/purging-members.ts';
+import { onHost, SimulatedStandby, snapshotsOn } from '../simulation/suites/standby/simulated-standby.ts';
+import { stepUntil } from '../simulation/suites/standby/step-until.ts';
+import { Writer } from '../simulation/suites/standby/writer.ts';
 
 /** The number of recordings of which an archive has files. */
 function recordingCount(host: SimulatedHost, directory: string = '/archive'): number {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite } from '../../src/simulation/suites.ts';
-import { drawScenario } from '../../src/simulation/transport/draw-scenario.ts';
+import { findSuite } from '../simulation/suites/suites.ts';
+import { drawScenario } from '../simulation/suites/transport/draw-scenario.ts';
 import { Capture } from './capture.ts';
 import { issue, MEMBER } from './keys.ts';
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
+import { formatStoryLine } from '../../src/simulation/internal.ts';
+import { findSuite } from './suites/suites.ts';
 
 /** The cluster has lossy links that are long enough for pacing. For others, set for example `ADAPTIVE_SEEDS='gray:1 standby:12'`. */
 const SEEDS = process.env['ADAPTIVE_SEEDS'] ?? 'archive:3 cluster:6';

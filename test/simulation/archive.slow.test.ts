@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
+import { formatStoryLine } from '../../src/simulation/internal.ts';
 import { itPassesSeeds, passes } from './suite-seeds.ts';
+import { findSuite } from './suites/suites.ts';
 
 const archiveSuite = findSuite('archive');
 

@@ -3,16 +3,16 @@ import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import type { Image, Publication } from '../../src/client/mod.ts';
 import { FrameDescriptor } from '../../src/protocol/mod.ts';
-import { RecordedTruth } from '../../src/simulation/archive/recorded-truth.ts';
-import { DiskComparison } from '../../src/simulation/cluster/disk-comparison.ts';
-import { LogJournal } from '../../src/simulation/cluster/log-journal.ts';
-import { RegisterService } from '../../src/simulation/cluster/register-service.ts';
 import { SimulatedCluster, type SimulatedHost, SimulatedWorld } from '../../src/simulation/mod.ts';
-import { Content } from '../../src/simulation/transport/content.ts';
-import { ImageCheck } from '../../src/simulation/transport/image-check.ts';
-import { EntryState, Journals } from '../../src/simulation/transport/journal.ts';
-import type { StreamScenario, SubscriberScenario } from '../../src/simulation/transport/scenario.ts';
-import type { Stage } from '../../src/simulation/transport/stage.ts';
+import { RecordedTruth } from './suites/archive/recorded-truth.ts';
+import { DiskComparison } from './suites/cluster/disk-comparison.ts';
+import { LogJournal } from './suites/cluster/log-journal.ts';
+import { RegisterService } from './suites/cluster/register-service.ts';
+import { Content } from './suites/transport/content.ts';
+import { ImageCheck } from './suites/transport/image-check.ts';
+import { EntryState, Journals } from './suites/transport/journal.ts';
+import type { StreamScenario, SubscriberScenario } from './suites/transport/scenario.ts';
+import type { Stage } from './suites/transport/stage.ts';
 
 const fail = (message: string): never => assert.fail(message);
 

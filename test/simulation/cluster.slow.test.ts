@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
-import { drawClusterScenario } from '../../src/simulation/cluster/draw-cluster-scenario.ts';
-import { type FeedScenario, REACTIONS } from '../../src/simulation/cluster/scenario.ts';
-import { findSuite } from '../../src/simulation/internal.ts';
 import { itPassesSeeds, passes } from './suite-seeds.ts';
+import { ClusterRun } from './suites/cluster/cluster-run.ts';
+import { drawClusterScenario } from './suites/cluster/draw-cluster-scenario.ts';
+import { type FeedScenario, REACTIONS } from './suites/cluster/scenario.ts';
+import { findSuite } from './suites/suites.ts';
 
 const clusterSuite = findSuite('cluster');
 

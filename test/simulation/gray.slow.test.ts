@@ -1,6 +1,6 @@
 import { describe, it } from 'node:test';
-import { findSuite } from '../../src/simulation/internal.ts';
 import { itPassesSeeds, passes } from './suite-seeds.ts';
+import { findSuite } from './suites/suites.ts';
 
 const graySuite = findSuite('gray');
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { findNonlinearizable } from '../../src/simulation/cluster/linearizability.ts';
+import { findNonlinearizable } from './suites/cluster/linearizability.ts';
 import {
   applyToRegister,
   checkRegisterHistory,
@@ -9,7 +9,7 @@ import {
   type RegisterInput,
   type RegisterOperation,
   registerModel,
-} from '../../src/simulation/cluster/register-model.ts';
+} from './suites/cluster/register-model.ts';
 
 const operation = (
   input: RegisterInput,

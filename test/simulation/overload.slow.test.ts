@@ -1,9 +1,9 @@
 import { describe, it } from 'node:test';
 import { MILLISECOND_NS } from '../../src/agrona/internal.ts';
-import { ClusterRun } from '../../src/simulation/cluster/cluster-run.ts';
-import { drawOverloadScenario, overloadSuite } from '../../src/simulation/cluster/overload-suite.ts';
-import type { Incident } from '../../src/simulation/cluster/scenario.ts';
 import { itPassesSeeds, passes } from './suite-seeds.ts';
+import { ClusterRun } from './suites/cluster/cluster-run.ts';
+import { drawOverloadScenario, overloadSuite } from './suites/cluster/overload-suite.ts';
+import type { Incident } from './suites/cluster/scenario.ts';
 
 /** Runs the checks of the suite on three equal members, with three jobs that each offer twice the capacity. */
 function play(incidents: Incident[], { handlerMs = 10, ignoresLimits = false } = {}): void {

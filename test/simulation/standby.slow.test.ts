@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite, formatStoryLine } from '../../src/simulation/internal.ts';
-import { StandbyRun } from '../../src/simulation/standby/standby-run.ts';
-import { drawStandbyScenario } from '../../src/simulation/standby/standby-scenario.ts';
+import { formatStoryLine } from '../../src/simulation/internal.ts';
 import { itPassesSeeds } from './suite-seeds.ts';
+import { StandbyRun } from './suites/standby/standby-run.ts';
+import { drawStandbyScenario } from './suites/standby/standby-scenario.ts';
+import { findSuite } from './suites/suites.ts';
 
 const standbySuite = findSuite('standby');
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { formatStoryLine, type SeedOutcome } from '../../src/simulation/internal.ts';
+import { formatStoryLine } from '../../src/simulation/internal.ts';
+import type { SeedOutcome } from './suites/suite.ts';
 
 interface Suite {
   readonly name: string;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { Story } from '../../src/simulation/story.ts';
-import { newSuite, withoutOne } from '../../src/simulation/suite.ts';
+import { newSuite, withoutOne } from './suites/suite.ts';
 
 /** A suite whose runs fail when two of their faults come together. */
 const suite = newSuite<readonly string[]>({

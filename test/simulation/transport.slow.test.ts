@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findSuite } from '../../src/simulation/internal.ts';
 import { itPassesSeeds, passes } from './suite-seeds.ts';
+import { findSuite } from './suites/suites.ts';
 
 const transportSuite = findSuite('transport');
 

@@ -4,8 +4,8 @@ import { MemberDirectory } from '../../src/cluster/files/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { SimulatedOpenFile } from '../../src/platform/simulated/simulated-open-file.ts';
 import { enforceWindowsFileRules } from '../../src/platform/simulated/windows-file-rules.ts';
-import { findSuite } from '../../src/simulation/internal.ts';
 import { passes } from './suite-seeds.ts';
+import { findSuite } from './suites/suites.ts';
 
 /** Returns a list that collects the refusals, including those that a component catches. */
 function enforceRules(test: TestContext): string[] {

@@ -3,11 +3,11 @@ import { type ClusteredService, ClusterTimeUnit } from '../../cluster/service/mo
 import { installGuard } from '../../platform/guard/mod.ts';
 import { SimulatedWorld } from '../../platform/simulated/mod.ts';
 import { restart } from '../disturb.ts';
+import { InvariantError } from '../invariant-error.ts';
 import { SimulatedCluster } from '../simulated-cluster.ts';
 import { SimulatedMediaDriver } from '../simulated-media-driver.ts';
 import type { SimulatedMember } from '../simulated-member.ts';
 import { Story } from '../story.ts';
-import { InvariantError } from '../suite.ts';
 import { TestLog } from '../test-log/mod.ts';
 import { AppliedLog } from './applied-log.ts';
 import { CheckedService, type Checks } from './checked-service.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../cluster/service/mod.ts';
 import { lastRefusal } from '../../platform/guard/mod.ts';
 import { imageOf } from '../../replay/mod.ts';
-import { InvariantError } from '../suite.ts';
+import { InvariantError } from '../invariant-error.ts';
 import type { AppliedLog } from './applied-log.ts';
 import { type Behavior, findDifference, findStateDifference } from './behavior.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';

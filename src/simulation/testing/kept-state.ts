@@ -1,4 +1,4 @@
-import { InvariantError } from '../suite.ts';
+import { InvariantError } from '../invariant-error.ts';
 import type { AppliedEntry } from './applied-log.ts';
 import { findStateDifference } from './behavior.ts';
 import type { Code } from './member-code.ts';

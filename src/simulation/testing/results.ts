@@ -1,4 +1,4 @@
-import { InvariantError } from '../suite.ts';
+import { InvariantError } from '../invariant-error.ts';
 import {
   type Behavior,
   findDifference,

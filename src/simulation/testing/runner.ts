@@ -1,6 +1,6 @@
 import { AeronError } from '../../agrona/internal.ts';
+import { InvariantError } from '../invariant-error.ts';
 import { playOrExplain, type RunOutcome, type RunSize } from '../shrink.ts';
-import { InvariantError } from '../suite.ts';
 import { checkInteger, checkOneOf, checkOptions, type OptionTypes, wrongValue } from './test-options.ts';
 
 /** The options that `simulate` has for every kind of service. */

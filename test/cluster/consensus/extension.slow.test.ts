@@ -19,8 +19,8 @@ import { copyFromCluster, readState, writeMember } from '../../../src/operations
 import type { SimulatedHost } from '../../../src/platform/simulated/mod.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY, endpointsOf } from '../../../src/simulation/member-components.ts';
 import { SimulatedMember } from '../../../src/simulation/mod.ts';
-import { onHost, SimulatedStandby, snapshotsOn } from '../../../src/simulation/standby/simulated-standby.ts';
 import { issue, MEMBER } from '../../security/keys.ts';
+import { onHost, SimulatedStandby, snapshotsOn } from '../../simulation/suites/standby/simulated-standby.ts';
 import { TextService } from '../text-service.ts';
 import { Site, type SiteClient } from './session-site.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readIdentity, readIdentityRecord } from '../../../src/cluster/files/mod.ts';
 import { ElectionState } from '../../../src/cluster/protocol/mod.ts';
-import { ForeignVolume } from '../../../src/simulation/cluster/foreign-volume.ts';
 import type { SimulatedMember as Member } from '../../../src/simulation/mod.ts';
+import { ForeignVolume } from '../../simulation/suites/cluster/foreign-volume.ts';
 import { directoryOf, filesOf, Operated } from './operated.ts';
 
 const identityOf = (member: Member) => readIdentity(directoryOf(member));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { beginTimeline, MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { ElectionState } from '../../../src/cluster/protocol/mod.ts';
-import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import type { SimulatedMember as Member, SimulatedHost } from '../../../src/simulation/mod.ts';
+import { copyMember } from '../../simulation/suites/cluster/copy-member.ts';
 import { ThreeMembers } from './three-members.ts';
 
 const SECOND_NS = 1_000_000_000;

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { ClusterClient } from '../../../src/cluster/mod.ts';
 import type { StandbyOptions } from '../../../src/cluster/standby/mod.ts';
 import { SimulatedMediaDriver } from '../../../src/simulation/mod.ts';
-import { onHost, SimulatedStandby, snapshotsOn } from '../../../src/simulation/standby/simulated-standby.ts';
+import { onHost, SimulatedStandby, snapshotsOn } from '../../simulation/suites/standby/simulated-standby.ts';
 import { ThreeMembers } from '../consensus/three-members.ts';
 import { TextService } from '../text-service.ts';
 

@@ -8,13 +8,13 @@ import type { ConsensusModuleOptions } from '../../../src/cluster/mod.ts';
 import { connectAeron } from '../../../src/cluster/protocol/mod.ts';
 import { CommitBound, createStandbyContext } from '../../../src/cluster/standby/mod.ts';
 import { readState } from '../../../src/operations/backup/saved-state.ts';
-import { RegisterService } from '../../../src/simulation/cluster/register-service.ts';
 import { Draw } from '../../../src/simulation/draw.ts';
 import { AERON_DIRECTORY } from '../../../src/simulation/member-components.ts';
 import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
-import { onHost, SimulatedStandby, snapshotsOn } from '../../../src/simulation/standby/simulated-standby.ts';
-import { stepUntil } from '../../../src/simulation/standby/step-until.ts';
-import { Writer } from '../../../src/simulation/standby/writer.ts';
+import { RegisterService } from '../../simulation/suites/cluster/register-service.ts';
+import { onHost, SimulatedStandby, snapshotsOn } from '../../simulation/suites/standby/simulated-standby.ts';
+import { stepUntil } from '../../simulation/suites/standby/step-until.ts';
+import { Writer } from '../../simulation/suites/standby/writer.ts';
 
 const ignore = () => {};
 const newService = () =>

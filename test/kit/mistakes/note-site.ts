@@ -12,7 +12,7 @@ import {
   SimulatedWorld,
 } from '../../../src/simulation/internal.ts';
 import { Story } from '../../../src/simulation/story.ts';
-import type { SuiteOptions } from '../../../src/simulation/suite.ts';
+import type { SuiteOptions } from '../../simulation/suites/suite.ts';
 import { Supervisor } from './supervisor.ts';
 
 const ELECTION_CLOSED = 17;

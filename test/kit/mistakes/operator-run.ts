@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { copyState, readState, writeMember } from '../../../src/operations/backup/mod.ts';
 import type { SimulatedHost } from '../../../src/platform/simulated/mod.ts';
-import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import { Draw, type SimulatedMember } from '../../../src/simulation/internal.ts';
-import type { SuiteOptions } from '../../../src/simulation/suite.ts';
+import { copyMember } from '../../simulation/suites/cluster/copy-member.ts';
+import type { SuiteOptions } from '../../simulation/suites/suite.ts';
 import { Customers } from './customers.ts';
 import { Site } from './site.ts';
 import { chooseBit, imageOf, type STORAGE_MISTAKES } from './storage-mistakes.ts';

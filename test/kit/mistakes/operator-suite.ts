@@ -1,5 +1,5 @@
-import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
-import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
+import { Draw } from '../../../src/simulation/internal.ts';
+import { type SeedOutcome, type SuiteOptions, withoutOne } from '../../simulation/suites/suite.ts';
 import { simplest } from '../simulation/kit-suite.ts';
 import { FAULTS, type Incident, MISTAKES, OperatorRun, type OperatorScenario } from './operator-run.ts';
 import { CIRCUMSTANCES, drawRepairScenario, HARMS, RepairRun, type RepairScenario } from './repair-run.ts';

@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import { SECOND_NS } from '../../../src/agrona/internal.ts';
 import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { StoppedLog } from '../../../src/launch/member/repair-files.ts';
-import { USUAL_CAPACITY } from '../../../src/simulation/cluster/operated-member.ts';
 import type { SimulatedMember as Member } from '../../../src/simulation/internal.ts';
 import { CATCHUP_PORT, LOG_PORT } from '../../../src/simulation/member-components.ts';
+import { USUAL_CAPACITY } from '../../simulation/suites/cluster/operated-member.ts';
 import { NoteSite, onMachineOf } from './note-site.ts';
 import { imageOf } from './storage-mistakes.ts';
 

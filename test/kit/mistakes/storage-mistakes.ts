@@ -1,6 +1,6 @@
 import type { FileSystem } from '../../../src/platform/mod.ts';
-import { copyMember } from '../../../src/simulation/cluster/copy-member.ts';
 import type { Draw, SimulatedMember } from '../../../src/simulation/internal.ts';
+import { copyMember } from '../../simulation/suites/cluster/copy-member.ts';
 import type { Site } from './site.ts';
 
 /**

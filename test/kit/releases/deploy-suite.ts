@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
-import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
+import { Draw } from '../../../src/simulation/internal.ts';
+import { type SeedOutcome, type SuiteOptions, withoutOne } from '../../simulation/suites/suite.ts';
 import { simplest } from '../simulation/kit-suite.ts';
 import { checkReceipts, feesRelease, type Receipt } from './fees.ts';
 import { releaseSite } from './release-site.ts';

@@ -14,9 +14,9 @@ import { SimulatedThread } from '../../../src/kit/testing/simulated-thread.ts';
 import { cancelWith, deployWith, releasesWith, rollBackWith } from '../../../src/operations/deploy.ts';
 import type { MemberCredentials } from '../../../src/protocol/internal.ts';
 import { Draw, SimulatedMediaDriver } from '../../../src/simulation/internal.ts';
-import type { SuiteOptions } from '../../../src/simulation/suite.ts';
 import { IDLE_NS } from '../../idle-time.ts';
 import { cryptography, issue, MEMBER } from '../../security/keys.ts';
+import type { SuiteOptions } from '../../simulation/suites/suite.ts';
 import { Site } from '../mistakes/site.ts';
 import { type Fees, feesRelease } from './fees.ts';
 

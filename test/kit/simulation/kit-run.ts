@@ -13,7 +13,7 @@ import {
   SimulatedWorld,
 } from '../../../src/simulation/internal.ts';
 import { Story } from '../../../src/simulation/story.ts';
-import type { SuiteOptions } from '../../../src/simulation/suite.ts';
+import type { SuiteOptions } from '../../simulation/suites/suite.ts';
 import { Model } from './model.ts';
 import { defineNotebook, type Job, type Observer, type Release, summaryOf } from './notebook.ts';
 import { Operator } from './operator.ts';

@@ -1,5 +1,5 @@
-import { Draw, type SeedOutcome } from '../../../src/simulation/internal.ts';
-import { type SuiteOptions, withoutOne } from '../../../src/simulation/suite.ts';
+import { Draw } from '../../../src/simulation/internal.ts';
+import { type SeedOutcome, type SuiteOptions, withoutOne } from '../../simulation/suites/suite.ts';
 import { drawTableScenario, playTableScenario, simplerTableScenarios, TABLE_VISITS } from '../releases/table-run.ts';
 import { FAULTS, type Fault, KitRun, type KitScenario, LIMIT_FAULTS } from './kit-run.ts';
 import type { Release } from './notebook.ts';

@@ -4,8 +4,8 @@ import { runClusterTool } from '../../../src/cluster/tool/mod.ts';
 import { findingsOf } from '../../../src/console/findings.ts';
 import { explain, type Observation, readMaterial } from '../../../src/observe/mod.ts';
 import type { SimulatedHost, SimulatedMember } from '../../../src/simulation/mod.ts';
-import { onHost } from '../../../src/simulation/standby/simulated-standby.ts';
 import { HEALTHY } from '../../cli/doctor/healthy-facts.ts';
+import { onHost } from '../../simulation/suites/standby/simulated-standby.ts';
 import { EVENT_LOG, type Stage } from './stage.ts';
 
 /** A simulated cluster as doctor, explain and the console see it, with all its members on one machine. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { ElectionState, electionStateName } from '../../../../src/cluster/protocol/mod.ts';
-import { Draw, type Suite } from '../../../../src/simulation/internal.ts';
-import { newSuite, withoutOne } from '../../../../src/simulation/suite.ts';
+import { Draw } from '../../../../src/simulation/internal.ts';
+import { newSuite, type Suite, withoutOne } from '../../../simulation/suites/suite.ts';
 import { ElectionRun, type ElectionScenario, type Step } from './election-run.ts';
 
 const SECOND_NS = 1_000_000_000;

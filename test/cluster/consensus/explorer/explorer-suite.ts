@@ -1,6 +1,6 @@
 import { ElectionState } from '../../../../src/cluster/protocol/mod.ts';
-import type { Suite } from '../../../../src/simulation/internal.ts';
-import { newSuite } from '../../../../src/simulation/suite.ts';
+import type { Suite } from '../../../simulation/suites/suite.ts';
+import { newSuite } from '../../../simulation/suites/suite.ts';
 import { FAULT_KINDS } from './draw-faults.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
 
