@@ -23,11 +23,7 @@ export function prepare(groups: readonly Group[]): void {
   if (names.some((name) => suiteOf(name) === 'interop')) {
     prepareJava();
   }
-  if (
-    names.some((name) =>
-      /^interop\/(earlier-|move-to-releases)|^earlier\/(types|comparison)|^package\/upgrade/.test(name),
-    )
-  ) {
+  if (names.some((name) => /^interop\/(earlier-|move-to-releases)|^earlier\/comparison|^package\/upgrade/.test(name))) {
     EARLIER_RELEASES.forEach(earlierRelease);
   }
 }

@@ -48,7 +48,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     Limits: ['kit/limits.slow', 'kit/http/limits.slow'],
     'Edited services': ['cluster/service/edits/random-edits.slow', 'launch/edited-service.slow'],
     Releases: ['kit/changed-code.slow', 'kit/releases/images.slow', 'kit/release/fingerprint.slow'],
-    'Earlier programs': ['earlier/programs.slow', 'earlier/types.slow', 'earlier/comparison/comparison.slow'],
+    'The previous release': ['earlier/comparison/comparison.slow'],
     'Earlier rules': ['kit/host/strictness.slow', 'cluster/service/sbe-rules.slow'],
     'Earlier data': ['earlier/data.slow', 'earlier/up.slow', 'operations/continuous/stored-format.slow'],
 

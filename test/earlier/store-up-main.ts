@@ -27,7 +27,7 @@ try {
   const { name, aeron } = JSON.parse(project.read('package.json'));
   writeFileSync(join(EARLIER, commit, 'data/up-project.json'), `${JSON.stringify({ name, aeron })}\n`);
   for (const [format, start] of Object.entries({ systemd: systemdSite, kubernetes: kubernetesSite })) {
-    const site = await start(place, commit);
+    const site = await start(place, project.pathOf('deploy'));
     const file = join(EARLIER, commit, 'data', `up-${format}`);
     for (const edition of [1, 2]) {
       const parts = await site.open(await load('src/deployment/mod.js'), edition);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { type Files, readFiles } from '../../src/cli/deployment/generated-files.ts';
@@ -10,13 +10,12 @@ import { Machines } from '../package/deployment/machines.ts';
 import { Project } from '../package/deployment/project.ts';
 import { World, writeScript } from '../package/deployment/world.ts';
 import type { Place } from '../robustness/place.ts';
-import { copyTree } from './states.ts';
 
 const NAME = 'tickets-production';
 /** Stands in for the gateway, and prints what its version has given it. */
 const PROGRAM = 'echo "$(cat edition), $(cat "$AERON_CREDENTIALS"), $EDITION"; exec sleep 3600';
 
-/** Where `up` stores its versions. Of the deployment files of a state, only the gateway is started. */
+/** Where `up` stores its versions. Of the deployment files in `deploy`, only the gateway is started. */
 export interface UpSite {
   /** @param edition is in the program, the key and the variables of the working directory */
   open(code: typeof deployment, edition: number): Promise<deployment.OperationParts>;
@@ -26,7 +25,7 @@ export interface UpSite {
   started(): Promise<string>;
 }
 
-export async function systemdSite(place: Place, state: string): Promise<UpSite> {
+export async function systemdSite(place: Place, deploy: string): Promise<UpSite> {
   const world = new World(place, Project.createEmpty(place));
   const machines = await new Machines(world).start();
   place.onClear(() => machines.lose('a'));
@@ -35,7 +34,7 @@ export async function systemdSite(place: Place, state: string): Promise<UpSite> 
     execFileSync('tar', ['--numeric-owner', '-C', machines.pathOf('a', '/'), ...words]);
   return {
     async open({ MachinesRuntime, systemd }, edition) {
-      const parts = partsOf(place, state, edition, 'a');
+      const parts = partsOf(place, deploy, edition, 'a');
       const runtime = new MachinesRuntime(parts.deployment, systemd(parts.deployment, NAME), parts.operator.signal);
       return { ...parts, runtime };
     },
@@ -51,7 +50,7 @@ export async function systemdSite(place: Place, state: string): Promise<UpSite> 
 }
 
 /** An API server without controllers, so no pod starts. */
-export async function kubernetesSite(place: Place, state: string): Promise<UpSite> {
+export async function kubernetesSite(place: Place, deploy: string): Promise<UpSite> {
   const plane = new ControlPlane(place);
   await plane.start();
   const tools = place.makeDirectory(place.directory());
@@ -61,7 +60,7 @@ export async function kubernetesSite(place: Place, state: string): Promise<UpSit
     JSON.parse(`${execFileSync('kubectl', ['--namespace', NAME, '--output=json', ...words.split(' ')])}`);
   return {
     async open({ KubernetesRuntime }, edition) {
-      const { configuration, ...parts } = partsOf(place, state, edition);
+      const { configuration, ...parts } = partsOf(place, deploy, edition);
       return {
         ...parts,
         runtime: await KubernetesRuntime.open(parts.deployment, { ...parts.operator, configuration }),
@@ -91,13 +90,13 @@ export async function kubernetesSite(place: Place, state: string): Promise<UpSit
 
 function partsOf(
   place: Place,
-  state: string,
+  deploy: string,
   edition: number,
   machine?: string,
 ): Omit<deployment.OperationParts, 'runtime'> & { configuration: Files } {
   const work = place.directory();
   const [folder, archive] = [join(work, 'program'), join(work, 'program.tar.gz')];
-  copyTree(state, 'deploy', join(folder, 'deploy'));
+  cpSync(deploy, join(folder, 'deploy'), { recursive: true });
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
   writeScript(join(folder, 'node_modules/.bin/aeron'), PROGRAM);
   writeFileSync(join(folder, 'edition'), `program ${edition}`);

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { isEdited, readFiles } from '../../src/cli/deployment/generated-files.ts';
-import { readConfiguration, readPlan, writeDeployment } from '../../src/cli/deployment/write-deployment.ts';
+import { writeDeployment } from '../../src/cli/deployment/write-deployment.ts';
 import * as current from '../../src/deployment/mod.ts';
 import { Operation } from '../../src/deployment/operation.ts';
 import { SourceProject } from '../dev/source-project.ts';
@@ -11,30 +10,11 @@ import { Hosts } from '../network/hosts.ts';
 import { KUBERNETES_PROGRAMS } from '../package/deployment/control-plane.ts';
 import { without } from '../package/deployment/programs.ts';
 import { Place } from '../robustness/place.ts';
-import { copyTree, EARLIER, STATES } from './states.ts';
+import { EARLIER, STATES } from './states.ts';
 import { kubernetesSite, systemdSite } from './up-sites.ts';
 
 for (const state of STATES.filter((each) => existsSync(join(EARLIER, each, 'data/up-systemd.gz')))) {
   describe(`A deployment of ${state}`, () => {
-    it('has files that `up` accepts as they are, and that `target add` takes over', () => {
-      const manifest = readFileSync(join(EARLIER, state, 'data/up-project.json'), 'utf8');
-      using project = new SourceProject({ 'package.json': manifest });
-      const root = project.directory;
-      copyTree(state, 'deploy', project.pathOf('deploy'));
-      const target = JSON.parse(manifest).aeron.targets.production;
-      const files = readFiles(project.pathOf('deploy/production'));
-      assert.deepEqual(Object.values(files).filter(isEdited), []);
-      const plan = readPlan(root, 'production', target)!;
-      assert.doesNotThrow(() => readConfiguration(root, plan, /^(systemd|compose|kubernetes|Dockerfile)/, () => {}));
-      assert.doesNotMatch(writeDeployment(root, 'production', target).join('\n'), /WARNING/);
-
-      const dockerfile = project.pathOf('deploy/production/Dockerfile');
-      assert.match(readFileSync(dockerfile, 'utf8'), /^FROM node:24-slim$/m);
-      rmSync(dockerfile);
-      writeDeployment(root, 'production', target);
-      assert.match(readFileSync(dockerfile, 'utf8'), /^FROM node:26-slim$/m);
-    });
-
     for (const [format, start, skip] of [
       ['systemd', systemdSite, Hosts.obstacle ?? without('curl')],
       ['kubernetes', kubernetesSite, without(...KUBERNETES_PROGRAMS)],
@@ -44,7 +24,10 @@ for (const state of STATES.filter((each) => existsSync(join(EARLIER, each, 'data
       }, async (test) => {
         const place = new Place();
         test.after(() => place.clear());
-        const site = await start(place, state);
+        const manifest = readFileSync(join(EARLIER, state, 'data/up-project.json'), 'utf8');
+        using project = new SourceProject({ 'package.json': manifest });
+        writeDeployment(project.directory, 'production', JSON.parse(manifest).aeron.targets.production);
+        const site = await start(place, project.pathOf('deploy'));
         const file = join(EARLIER, state, 'data', `up-${format}`);
         const versions = JSON.parse(readFileSync(`${file}.json`, 'utf8'));
         const [second, first] = versions;

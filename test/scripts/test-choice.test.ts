@@ -103,7 +103,6 @@ describe('A change', () => {
     ['test/kit/host/timers.test.ts', ['kit/host/timers'], ['kit/host/calls', 'kit/serve.slow']],
     ['test/security/driver.test.ts', ['docs/paths', 'docs/threat-model'], ['docs/tutorial.slow']],
     ['test/cluster/consensus/core/scripts/new.txt', ['cluster/consensus/core/election-scripts'], ['driver/stand-in']],
-    ['test/earlier/785cb739/programs/samples/hello.ts', ['earlier/programs.slow'], ['driver/stand-in']],
     ['docs/concepts/failover.md', ['docs/code-blocks.slow'], ['driver/stand-in', 'kit/serve.slow']],
     ['package-lock.json', tests, []],
   ] as [string, string[], string[]][]) {

@@ -14,7 +14,6 @@ import {
 import { bundleOf } from '../../../src/kit/code/release/release-file.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { SourceProject } from '../../dev/source-project.ts';
-import { copyTree } from '../../earlier/states.ts';
 import { buildWith, skip, type Tool } from '../releases/builds.ts';
 
 const SEED = Number(process.env['PROPERTY_SEED'] ?? 1);
@@ -139,9 +138,7 @@ describe('The fingerprint of a program', { skip }, () => {
 
   for (const sample of ['shop/src/shop.ts', 'ledger/src/ledger.ts', 'order-book/order-book.ts']) {
     it(`is the same for every build of the sample ${sample}`, async () => {
-      using project = new SourceProject({});
-      copyTree('65bcaec4', 'programs', project.directory);
-      const entry = project.pathOf(`samples/${sample}`);
+      const entry = join(ROOT, 'samples', sample);
       const [first, ...others] = await Promise.all(
         TOOLS.map(async (tool) => fingerprintOf(await buildWith(tool, entry))),
       );

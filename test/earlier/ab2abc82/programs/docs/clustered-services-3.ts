@@ -1,9 +1,0 @@
-import { serveMember } from 'aeron-ts';
-
-const member = await serveMember({
-  member: Number(process.argv[2]),
-  members: ['host0:9000', 'host1:9000', 'host2:9000'],
-  dir: 'data',
-  service: new URL('./service.js', import.meta.url),
-});
-await member.closed;

@@ -1,1 +1,0 @@
-export const members = ['localhost:9000', 'localhost:9010', 'localhost:9020'];
