@@ -14,9 +14,6 @@ export interface CallBatch<Call = unknown> {
   readonly payload?: Uint8Array | undefined;
 }
 
-/** The first log format with `isRead` and `after`. */
-export const READ_FORMAT = 5;
-
 /** The first element of an encoded outcome: see `Results` in schemas/aeron-kit-codecs.xml. */
 export const OutcomeCode = { RESULT: 0, REJECTION: 1, FAILURE: 2, UNKNOWN: 3 } as const;
 

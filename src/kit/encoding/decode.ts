@@ -25,7 +25,7 @@ import {
 } from './format.ts';
 import { arrayIndexIn, setProperty } from './keys.ts';
 import { emptyLayout, MAX_LAYOUT_LENGTH } from './layout.ts';
-import { NEWEST_FORMAT } from './log-format.ts';
+import { type LogRules, NEWEST_LOG_RULES } from './log-format.ts';
 import { decodeWtf8, encodeWtf8, isWellFormed } from './wtf8.ts';
 
 /** The maximum length of the strings that are cached. */
@@ -58,7 +58,7 @@ let position = 0;
 let isFromClient = false;
 /** Whether to validate only: all data is read by the same rules, but no values are created. */
 let isCheck = false;
-let arrayIndexOf = arrayIndexIn(NEWEST_FORMAT);
+let arrayIndexOf = arrayIndexIn(NEWEST_LOG_RULES);
 
 /**
  * Decodes the output of `encode`. Only canonical encodings are accepted: encoding the result gives the same bytes
@@ -66,13 +66,13 @@ let arrayIndexOf = arrayIndexIn(NEWEST_FORMAT);
  * linear in the number of bytes, even for malicious data.
  *
  * @param fromClient whether to refuse keys with too many hash collisions; a state may have accumulated some legitimately
- * @param format the format of the log that contains the data, which determines whether such keys are refused
+ * @param rules those of the log that contains the data, which determine whether such keys are refused
  * @throws AeronError MALFORMED_DATA
  */
-export function decode(data: Uint8Array, fromClient = false, format = NEWEST_FORMAT): unknown {
+export function decode(data: Uint8Array, fromClient = false, rules: LogRules = NEWEST_LOG_RULES): unknown {
   bytes = data as Uint8Array<ArrayBuffer>;
   isFromClient = fromClient;
-  arrayIndexOf = arrayIndexIn(format);
+  arrayIndexOf = arrayIndexIn(rules);
   position = 0;
   try {
     const value = read(0);
@@ -104,7 +104,7 @@ export function decodeFields(
 ): unknown[] {
   bytes = data as Uint8Array<ArrayBuffer>;
   isFromClient = false;
-  arrayIndexOf = arrayIndexIn(NEWEST_FORMAT);
+  arrayIndexOf = arrayIndexIn(NEWEST_LOG_RULES);
   position = start;
   // Unlike `new Array`, a copy is never allocated in the old generation: see `Layout`.
   const values: unknown[] = names.slice();

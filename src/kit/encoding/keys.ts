@@ -1,4 +1,4 @@
-import type { LogFormat } from './log-format.ts';
+import type { LogRules } from './log-format.ts';
 
 /** Sets an own property of a plain object, even if the key is `__proto__`. */
 export function setProperty(object: object, key: string, value: unknown): void {
@@ -25,9 +25,9 @@ function arrayIndexOf(key: string): number {
   return Number.isInteger(index) ? index : -1;
 }
 
-/** Returns the function for logs of this format. In format 1, '101.5' counts as an index as well. */
-export function arrayIndexIn(format: LogFormat): (key: string) => number {
-  return format === 1 ? numberOf : arrayIndexOf;
+/** Returns the function for logs with these rules. */
+export function arrayIndexIn(rules: LogRules): (key: string) => number {
+  return rules.decimalKeys ? arrayIndexOf : numberOf;
 }
 
 function numberOf(key: string): number {

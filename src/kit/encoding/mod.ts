@@ -21,7 +21,6 @@ export {
   isKeyedName,
   MAX_KEY_LENGTH,
   OutcomeCode,
-  READ_FORMAT,
 } from './call-batch.ts';
 export {
   type CallRemark,
@@ -69,8 +68,19 @@ export { keyDigest } from './key-digest.ts';
 export { arrayIndexIn, isOwn, setProperty } from './keys.ts';
 export { isDate, KIND, kindOf, PROPERTIES, summaryOf, TABLE, type TableSummary } from './kinds.ts';
 export { Layout } from './layout.ts';
-export { type FormatRule, firstFormatWith, hasRule, type LogFormat, NEWEST_FORMAT } from './log-format.ts';
-export { LogRules } from './log-rules.ts';
+export {
+  FIRST_FORMAT,
+  type FormatRule,
+  firstFormatWith,
+  hasNewestRules,
+  isSupportedFormat,
+  type LogFormat,
+  type LogRules,
+  NEWEST_FORMAT,
+  NEWEST_LOG_RULES,
+  rulesOfFormat,
+  strictnessAfter,
+} from './log-format.ts';
 export { elementStep, explained, propertyStep, valueStep } from './not-plain.ts';
 export { putList } from './put-list.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';

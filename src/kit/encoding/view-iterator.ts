@@ -1,4 +1,3 @@
-/** The base class of iterators over views. Generators are several times slower. */
-export abstract class ViewIterator<T> extends Iterator<T, undefined> {
-  abstract override next(): IteratorResult<T, undefined>;
-}
+/** The base class of iterators over views. Generators are several times slower, and the constructor of `Iterator` costs 20 ns. */
+export const ViewIterator: typeof Iterator = class {} as unknown as typeof Iterator;
+Object.setPrototypeOf(ViewIterator.prototype, Iterator.prototype);

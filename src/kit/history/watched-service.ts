@@ -7,7 +7,7 @@ import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
 import { watchdog } from '../../threads/mod.ts';
 import type { Caller } from '../definition/mod.ts';
-import { type CallBatch, decode, type LogFormat } from '../encoding/mod.ts';
+import { type CallBatch, decode, type LogRules } from '../encoding/mod.ts';
 import {
   type CallObserver,
   continueIn,
@@ -171,7 +171,7 @@ export class WatchedService implements CallObserver {
 
   onCommand(name: unknown, caller: Caller, sequence: number, outcomes: OutcomeList): void {
     if (this.#isWanted() && name !== RELEASE_CALL) {
-      this.#inputs ??= inputsIn(this.#buffer.copyBytes(this.#offset, this.#length), this.kit.format);
+      this.#inputs ??= inputsIn(this.#buffer.copyBytes(this.#offset, this.#length), this.kit.core.rules);
       const inputs = this.#inputs;
       this.#report(name, caller, () => inputs(sequence), outcomes);
     }
@@ -179,8 +179,8 @@ export class WatchedService implements CallObserver {
 
   onTimer({ name, payload }: Timer, outcomes: OutcomeList): void {
     if (this.#isWanted()) {
-      const { format } = this.kit;
-      this.#report(name, undefined, () => decode(payload, false, format), outcomes);
+      const { rules } = this.kit.core;
+      this.#report(name, undefined, () => decode(payload, false, rules), outcomes);
     }
   }
 
@@ -256,10 +256,10 @@ export class WatchedService implements CallObserver {
 }
 
 /** Returns the inputs in a message by their sequence numbers. They are decoded again, because handlers may change theirs. */
-function inputsIn(message: Uint8Array, format: LogFormat): (sequence: number) => unknown {
+function inputsIn(message: Uint8Array, rules: LogRules): (sequence: number) => unknown {
   return (sequence) => {
     if (lastDecoded?.message !== message) {
-      lastDecoded = { message, batch: decodeMessage(sbeBuffer(message), 0, message.length, format) as CallBatch };
+      lastDecoded = { message, batch: decodeMessage(sbeBuffer(message), 0, message.length, rules) as CallBatch };
     }
     const { calls, firstSequence } = lastDecoded.batch;
     const call = calls[sequence - firstSequence];

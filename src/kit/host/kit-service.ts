@@ -200,7 +200,7 @@ export class KitService implements ClusteredService {
     length: number,
   ): void {
     this.core.instructGuard();
-    const message = decodeMessage(buffer, offset, length, this.format);
+    const message = decodeMessage(buffer, offset, length, this.core.rules);
     const entry = this.#entry(timestamp);
     if (message?.kind === 'digest') {
       if (this.#checks.watch?.isStopAnnouncement(message)) {

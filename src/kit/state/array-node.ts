@@ -101,7 +101,7 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
       throw this.refusal(String(key), 'is not an element; use an object');
     }
     const isBeyond = index > length;
-    if ((isBeyond && this.transaction.format === 1) || (index < 0 && !isLength(value, length))) {
+    if ((isBeyond && !this.transaction.rules.temporaryHoles) || (index < 0 && !isLength(value, length))) {
       throw this.refusal(String(key), `would leave holes after ${length} elements; use push, or a Map`);
     }
     if (isBeyond) {
@@ -130,7 +130,7 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
   deleteProperty(target: ArrayTarget, key: string | symbol): boolean {
     this.transaction.check(this, target[CALL]);
     const index = this.indexOf(key);
-    if (this.transaction.format === 1 || key === 'length') {
+    if (!this.transaction.rules.temporaryHoles || key === 'length') {
       throw this.refusal(String(key), 'would leave a hole; use splice');
     }
     if (index >= 0 && index in this.source) {
@@ -166,7 +166,7 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
 
   /** Returns the index for a key; -1 if the key is not an index. */
   private indexOf(key: string | symbol): number {
-    return typeof key === 'string' ? arrayIndexIn(this.transaction.format)(key) : -1;
+    return typeof key === 'string' ? arrayIndexIn(this.transaction.rules)(key) : -1;
   }
 
   push(...values: unknown[]): number {

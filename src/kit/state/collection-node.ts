@@ -153,7 +153,7 @@ export class EmptySet extends Set<unknown> {
   }
 }
 
-/** In format 1, views are not native Maps or Sets, which `util.types.isMap` and the like can detect. */
+/** Before the rule `nativeCollections`, views are not native Maps or Sets, which `util.types.isMap` and the like can detect. */
 export class NoCollection {}
 
 /**

@@ -7,7 +7,7 @@ export class MapNode extends CollectionNode {
   declare readonly source: Map<unknown, unknown>;
 
   protected newView(): object {
-    return new (this.transaction.format === 1 ? MapViewOfFormat1 : MapView)(this);
+    return new (this.transaction.rules.nativeCollections ? MapView : MapViewOfFormat1)(this);
   }
 
   protected get stored(): Map<unknown, unknown> {

@@ -54,7 +54,7 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
   }
 
   protected override hasOwnPlace(key: unknown): boolean {
-    return arrayIndexIn(this.transaction.format)(key as string) >= 0;
+    return arrayIndexIn(this.transaction.rules)(key as string) >= 0;
   }
 
   get(target: Target, key: string | symbol): unknown {
@@ -77,7 +77,7 @@ export class ObjectNode extends EntriesNode implements ProxyHandler<Target> {
     if (key === PROPERTIES) {
       return this.properties(target);
     }
-    if (key === '__proto__' && !this.holds(key) && this.transaction.format !== 1) {
+    if (key === '__proto__' && !this.holds(key) && this.transaction.rules.safePrototypes) {
       // Returning the prototype would let a handler modify it for all objects, if a client chose the key.
       return undefined;
     }

@@ -9,7 +9,7 @@ export class SetNode extends CollectionNode {
   private entries: Entries | undefined;
 
   protected newView(): object {
-    return new (this.transaction.format === 1 ? SetViewOfFormat1 : SetView)(this);
+    return new (this.transaction.rules.nativeCollections ? SetView : SetViewOfFormat1)(this);
   }
 
   protected get stored(): Entries {
@@ -17,9 +17,9 @@ export class SetNode extends CollectionNode {
     return this.entries;
   }
 
-  /** Format 1 counts a value for each element that is added. */
+  /** Before the rule `exactGrowth`, a value counts for each element that is added. */
   protected override get hasValues(): boolean {
-    return this.transaction.format === 1;
+    return !this.transaction.rules.exactGrowth;
   }
 
   step(element: unknown): string {

@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type FormatRule, firstFormatWith, hasRule, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
+import { type FormatRule, firstFormatWith, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
 import { type Change, type Span, type TableAccess, TableStore, TableView, type Version } from '../table/mod.ts';
 import { TrackedNode } from './transaction.ts';
 
@@ -35,7 +35,7 @@ export class TableNode extends TrackedNode {
     if (store.hasEach) {
       transaction.notedRowsLength += keysLength(change.before) + keysLength(change.after);
     }
-    if (transaction.notedRowsLength <= MAX_NOTED_LENGTH || !hasRule(transaction.format, 'boundedTableCalls')) {
+    if (transaction.notedRowsLength <= MAX_NOTED_LENGTH || !transaction.rules.boundedTableCalls) {
       transaction.note(this, store.keyOf((change.after ?? change.before)!), change, change.rowHash);
       return;
     }
@@ -104,7 +104,7 @@ class CallAccess implements TableAccess {
     const { transaction, parent, key } = this.node;
     this.check();
     transaction.checkWritable(parent!, key);
-    if (rule !== undefined && !hasRule(transaction.format, rule)) {
+    if (rule !== undefined && !transaction.rules[rule]) {
       throw new AeronError(
         'NOT_ACTIVE_YET',
         `this use of ${this.node.path()} needs log format ${firstFormatWith(rule)}, which begins with a deploy, or an hour after aeron-ts was updated on the last member`,

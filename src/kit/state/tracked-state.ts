@@ -1,4 +1,4 @@
-import { explained, isDate, type LogFormat, LogRules, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { explained, isDate, type LogFormat, type LogRules, NEWEST_FORMAT, rulesOfFormat } from '../encoding/mod.ts';
 import { copyState, storeOf, type Tables, tablesIn } from '../table/mod.ts';
 import { ArrayNode } from './array-node.ts';
 import { type CallNotes, mayChange, notesOf } from './call-notes.ts';
@@ -25,7 +25,7 @@ export class TrackedState<S> {
   /** False in a copy that is compared with no member. It saves the time, and `hash` means nothing. */
   isHashed = true;
   /** Those of the log whose entries change the state. */
-  readonly rules: LogRules;
+  rules: LogRules;
   /** Called before each commit, which may still fail. It must not throw. */
   beforeCommit: (() => void) | undefined;
   readonly #transaction: Transaction;
@@ -37,7 +37,7 @@ export class TrackedState<S> {
    * @throws AeronError NOT_PLAIN_DATA
    */
   constructor(state: S, format: LogFormat = NEWEST_FORMAT, isDecoded = false) {
-    this.rules = new LogRules(format);
+    this.rules = rulesOfFormat(format);
     this.#transaction = new Transaction(createNode, this.rules);
     this.raw = isDecoded ? state : (copyOf(state as object) as S);
     this.tables = tablesIn(this.raw);
@@ -122,8 +122,8 @@ export class TrackedState<S> {
   }
 
   /**
-   * Commits the changes, and returns the growth of the state in bytes, by the estimate of `roughLength`. In format 1 it may be
-   * too high if data was removed.
+   * Commits the changes, and returns the growth of the state in bytes, by the estimate of `roughLength`. Before the rule
+   * `exactGrowth`, it may be too high if data was removed.
    *
    * @param room the number of bytes by which the state may grow
    * @throws AeronError NOT_PLAIN_DATA if a handler has written anything else, with its path in the message;
@@ -170,7 +170,7 @@ export class TrackedState<S> {
   #begin(isWritable: boolean): S {
     if (!this.#isOpen || this.#transaction.isWritable !== isWritable) {
       this.rollback();
-      this.#transaction.format = this.rules.format;
+      this.#transaction.rules = this.rules;
       this.#transaction.isWritable = isWritable;
       this.#isOpen = true;
     }

@@ -6,9 +6,7 @@ import {
   fillCopy,
   forgetStoredRows,
   hashOf,
-  hasRule,
   isOwn,
-  type LogFormat,
   type LogRules,
   roughLength,
 } from '../encoding/mod.ts';
@@ -216,9 +214,8 @@ export class Transaction {
   reads: Reads | undefined;
   /** Sees each commit that can no longer fail, before its deferred changes are made. */
   listener: { onCommit(transaction: Transaction): void } | undefined;
-  /** The format of the log entry that the call belongs to. It can only change between calls. */
-  format: LogFormat;
-  readonly rules: LogRules;
+  /** Those of the log entry that the call belongs to. They can only change between calls. */
+  rules: LogRules;
   readonly createNode: (stored: object, transaction: Transaction, parent?: TrackedNode, key?: unknown) => TrackedNode;
   /**
    * The nodes of this call that are not cached, followed by those of earlier calls. Most calls begin with the same objects as
@@ -254,7 +251,6 @@ export class Transaction {
   onRowChange: ((store: TableStore, change: Change) => void) | undefined;
 
   constructor(createNode: Transaction['createNode'], rules: LogRules) {
-    this.format = rules.format;
     this.rules = rules;
     this.createNode = createNode;
   }
@@ -296,7 +292,7 @@ export class Transaction {
     if (copy !== undefined) {
       return copy;
     }
-    if (kept.reuse(parent, key, isPass && this.format > 1)) {
+    if (kept.reuse(parent, key, isPass && this.rules.reusedViews)) {
       return kept.view;
     }
     const node = this.createNode(stored, this, parent, key);
@@ -310,20 +306,20 @@ export class Transaction {
       return Object.is(stored, value);
     }
     const shown = this.written?.get(stored)?.given ?? this.nodeOf(stored)?.view;
-    return shown === value && (shown !== undefined || this.format === 1);
+    return shown === value && (shown !== undefined || !this.rules.undefinedOverwrites);
   }
 
   /**
    * Returns the value to store for one that a handler writes at a key of a node.
    *
-   * @param isKey whether the value is the key of an entry, which `addKey` counts if it is new. Format 1 counts it here too.
+   * @param isKey whether the value is the key of an entry, which `addKey` counts if it is new. Before `exactGrowth`, it counts here too.
    * @throws AeronError NOT_PLAIN_DATA
    */
   toStored(value: unknown, node: TrackedNode, key: unknown, isKey = false): unknown {
     try {
       if (typeof value !== 'object' || value === null) {
         checkPrimitive(value);
-        if (!isKey || this.format === 1) {
+        if (!isKey || !this.rules.exactGrowth) {
           this.growth += roughLength(value);
         }
         return value;
@@ -380,7 +376,7 @@ export class Transaction {
   note(node: TrackedNode, key: unknown, old: unknown, stored?: unknown): void {
     this.lastNote = new Note(node, key, old, stored, this.lastNote);
     this.markChanged(node);
-    if (this.format !== 1 || old === KEPT) {
+    if (this.rules.exactGrowth || old === KEPT) {
       return;
     }
     if (typeof old === 'symbol') {
@@ -397,14 +393,14 @@ export class Transaction {
 
   /** Ends a call that could never be committed, before its rows take all memory. @throws AeronError STATE_TOO_LARGE */
   checkTableGrowth(): void {
-    if (this.growth > this.tableLimits.maxStateLength) {
-      this.rules.violate('temporaryGrowth', () => stateTooLarge(this.growth));
+    if (this.growth > this.tableLimits.maxStateLength && this.rules.boundedTemporaryGrowth) {
+      throw stateTooLarge(this.growth);
     }
   }
 
   /** Accounts for a new key in the state. */
   addKey(stored: unknown): void {
-    if (this.format === 1) {
+    if (!this.rules.exactGrowth) {
       return;
     }
     const written = this.written?.get(stored as object);
@@ -416,8 +412,8 @@ export class Transaction {
   }
 
   /**
-   * Accounts for a key or a stored value that was removed from the state. Format 1 counts only replaced
-   * strings and numbers, in `note`. Objects are counted by `commit`, because the call can still change them.
+   * Accounts for a key or a stored value that was removed from the state. Before `exactGrowth`, only replaced
+   * strings and numbers count, in `note`. Objects are counted by `commit`, because the call can still change them.
    */
   release(stored: unknown): void {
     const written = this.written?.get(stored as object);
@@ -425,7 +421,7 @@ export class Transaction {
       this.kept.removed++;
       this.released ??= new Set();
       this.released.add(stored);
-    } else if (this.format === 1) {
+    } else if (!this.rules.exactGrowth) {
       return;
     } else if (written === undefined) {
       this.growth -= roughLength(stored);
@@ -439,7 +435,7 @@ export class Transaction {
    * @throws AeronError NOT_PLAIN_DATA
    */
   refuseFreeze(node: TrackedNode): false {
-    if (this.format !== 1) {
+    if (this.rules.explainedFreeze) {
       throw new AeronError(
         'NOT_PLAIN_DATA',
         `${node.path()} cannot be frozen, as it is a part of the state; copy it first, or call setAutoFreeze(false) of immer`,
@@ -491,7 +487,7 @@ export class Transaction {
     if (this.written !== undefined) {
       this.fillWritten(this.written);
     }
-    if (this.released !== undefined && this.format !== 1) {
+    if (this.released !== undefined && this.rules.exactGrowth) {
       this.growth -= this.lengthOf(this.released);
     }
     const { growth } = this;
@@ -501,7 +497,7 @@ export class Transaction {
     this.listener?.onCommit(this);
     let written = 0;
     for (const node of this.unfinished ?? []) {
-      if (!node.isOnlyRead() || !hasRule(this.format, 'unhashedReads')) {
+      if (!node.isOnlyRead() || !this.rules.unhashedReads) {
         written = hashOf(node.finish(), node.hashOfPlace(written));
       }
     }

@@ -50,15 +50,11 @@ export function checkReadable(store: TableStore): void {
     );
   }
   const field = running && fields.get(store)?.get(running);
-  if (field !== undefined || (running !== undefined && empty.has(store))) {
+  if (runningRules?.unreadableDeclarations && (field !== undefined || (running !== undefined && empty.has(store)))) {
     const path = field === undefined ? "the table in the handler's `state`" : `state${propertyStep(field)}`;
-    runningRules?.violate(
-      'readDeclarations',
-      () =>
-        new AeronError(
-          'STALE_STATE',
-          `this is only the declaration of a table, without the rows that calls have written; read ${path} instead`,
-        ),
+    throw new AeronError(
+      'STALE_STATE',
+      `this is only the declaration of a table, without the rows that calls have written; read ${path} instead`,
     );
   }
 }

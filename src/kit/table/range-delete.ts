@@ -18,7 +18,7 @@ export function deleteRange(store: TableStore, access: TableAccess, range: Range
   checkBounds(store, range, options);
   const scan = new Scan(store, access, range);
   let count = 0;
-  for (let rows = scan.take(BATCH_SIZE); rows.length > 0; rows = scan.take(BATCH_SIZE)) {
+  for (let rows = scan.nextRows(BATCH_SIZE); rows.length > 0; rows = scan.nextRows(BATCH_SIZE)) {
     for (const row of rows) {
       // An index with `each` may name a row several times.
       const stored = store.versionAt(store.fieldsOf(store.primary, row));

@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { checkNames } from '../definition/mod.ts';
-import { hashOf, hasRule, type LogRules, show } from '../encoding/mod.ts';
+import { hashOf, type LogRules, show } from '../encoding/mod.ts';
 import { END, isUnordered, MAX_KEY_LENGTH, NULL } from './keys.ts';
 import type { Key } from './page.ts';
 import { isRow } from './row-schema.ts';
@@ -51,7 +51,7 @@ export function rangeOf(
     throw invalidRange(store, 'its options are not an object; write { prefix: [value] }');
   }
   const { rules } = access;
-  const hasOffset = rules === undefined || hasRule(rules.format, 'tableAdditions');
+  const hasOffset = rules === undefined || rules.tableAdditions;
   checkNames('a range', options, hasOffset ? OPTIONS : EARLIER_OPTIONS, 'INVALID_RANGE');
   const { prefix: values, gt, gte, lt, lte, reverse, limit = defaultLimit, after, offset = 0 } = options;
   const { fields } = index;

@@ -1,15 +1,11 @@
-import { messageOf } from '../../agrona/internal.ts';
 import { ignoringRejections } from '../../platform/guard/mod.ts';
 import { AeronError } from '../../platform/mod.ts';
 import type { ValidationIssue, Validator } from '../definition/mod.ts';
-import { decode, encode, explained, hashOf, isDate, type LogRules, unorderedHashOf } from '../encoding/mod.ts';
+import { explained, hashOf, isDate, unorderedHashOf } from '../encoding/mod.ts';
 import { hasObjects, isObject, type Row } from './row-codec.ts';
 import { shortcutOf } from './zod-shortcut.ts';
 
 const MAX_ISSUE_LENGTH = 250;
-const SAMPLE_INTERVAL = 64;
-/** The number of rows that `sampleRow` has got for each schema. */
-const rowCounts = new WeakMap<RowSchema, number>();
 
 /** A validator, or a function that returns the row to store or throws. */
 export type RowSchema = Validator | ((row: never) => unknown);
@@ -79,20 +75,6 @@ function markOf(value: unknown, isHashed: boolean): number {
     return hashOf(value, 0);
   } catch {
     return Number.NaN; // The schema may convert or drop what is not plain data.
-  }
-}
-
-/** Warns of a row that `repeatableRow` would refuse. That takes a copy, so after the first rows it checks only a few. */
-export function sampleRow(schema: RowSchema, row: Row, title: string, rules: LogRules): void {
-  const count = rowCounts.get(schema) ?? 0;
-  rowCounts.set(schema, count + 1);
-  if (count < SAMPLE_INTERVAL || count % SAMPLE_INTERVAL === 0) {
-    try {
-      const copy = decode(encode(row)) as Row;
-      checkStoredRow(schema, copy, title, hashesOf(copy));
-    } catch (error) {
-      rules.refuses('changingSchemas', () => messageOf(error));
-    }
   }
 }
 

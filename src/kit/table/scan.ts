@@ -63,16 +63,19 @@ export class Scan extends ViewIterator<Row> {
   }
 
   next(): IteratorResult<Row, undefined> {
-    const value = this.take(1)[0];
+    const value = this.nextRows(1)[0];
     return value === undefined ? { done: true, value } : new Yielded(value);
+  }
+
+  override take(limit: number): IteratorObject<Row, undefined> {
+    return this.access.rules?.scanHelpers === false ? (this.nextRows(limit) as never) : super.take(limit);
   }
 
   /**
    * Returns up to this number of further rows.
    * @param isUnread whether only the encoder gets the array, before the table changes. Its elements may then be stand-ins.
    */
-  // @ts-expect-error It hides the iterator helper, and stored entries depend on that.
-  take(most: number, isUnread: boolean = false): Row[] {
+  nextRows(most: number, isUnread: boolean = false): Row[] {
     const { store, range, read } = this;
     const wanted = Math.min(most, range.limit - this.taken);
     const rows: Row[] = most === 1 ? NO_ROWS.slice() : [];
@@ -90,12 +93,12 @@ export class Scan extends ViewIterator<Row> {
       if (room < 0) {
         // A live query must run again when there are fewer rows.
         this.access.onRead(range, true);
-        this.access.rules?.violate('longRanges', () =>
-          invalidRange(
+        if (this.access.rules?.boundedRanges) {
+          throw invalidRange(
             store,
             `it has ${Math.min(wanted, rows.length + 1 + this.remaining)} rows, and only ${rows.length} of them fit into one array; use scan(), count(), deleteRange() or a limit`,
-          ),
-        );
+          );
+        }
         room = Infinity;
       }
       const { page, slot } = place;
@@ -120,7 +123,7 @@ export class Scan extends ViewIterator<Row> {
     return rows;
   }
 
-  /** Ends the scan after `take`. Returns the last key that was read if more rows follow it. */
+  /** Ends the scan after `nextRows`. Returns the last key that was read if more rows follow it. */
   finishPage(): Key | undefined {
     const { index, low, high } = this.range;
     if (this.remaining === 0) {

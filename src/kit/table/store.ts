@@ -1,13 +1,13 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
-import { hasRule, type Layout, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
+import { type Layout, type LogRules, shortLivedCopy, show, type TableSummary } from '../encoding/mod.ts';
 import { Change, Version } from './change.ts';
 import { keysOnlyIn, MAX_ENTRIES_LENGTH, packKeys } from './each.ts';
 import { fieldsLengthAt, IndexBuilder, indexValue } from './index-builder.ts';
 import { END, encodeField, isUnordered, MAX_KEY_LENGTH, NO_VALUE } from './keys.ts';
 import { type Key, MAX_COUNTED_LENGTH, MAX_VALUE_LENGTH } from './page.ts';
 import { type EncodedFields, type Fields, hasObjects, isObject, type Row, RowCodec, type Shape } from './row-codec.ts';
-import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow, sampleRow } from './row-schema.ts';
+import { checkedRow, invalidRow, isIdentity, type RowSchema, repeatableRow } from './row-schema.ts';
 import { Place, Tree } from './tree.ts';
 import { shortcutOf } from './zod-shortcut.ts';
 
@@ -113,11 +113,7 @@ export class TableStore implements TableSummary {
     if (encoded !== undefined && key.length + encoded.length <= MAX_KEY_LENGTH) {
       return key + encoded;
     }
-    if (
-      rules !== undefined &&
-      hasRule(rules.format, 'unstorableKeys') &&
-      (encoded !== undefined || isUnordered(value))
-    ) {
+    if (rules?.unstorableKeys && (encoded !== undefined || isUnordered(value))) {
       // It differs from every stored key before the cut, so it keeps its place in their order.
       return (key + (encoded ?? NO_VALUE)).slice(0, MAX_KEY_LENGTH + 1);
     }
@@ -202,20 +198,16 @@ export class TableStore implements TableSummary {
    */
   prepare(before: Version | undefined, given: unknown, rules?: LogRules, mayExist: boolean = false): Change {
     const { title, revision } = this;
-    const mayChange = rules !== undefined && !this.keepsRows;
-    const isStrict = mayChange && rules.enforces('changingSchemas');
-    const row = isStrict
-      ? repeatableRow(this.schema, given, title, hasRule(rules.format, 'singleValidation'))
-      : checkedRow(this.schema, given, title);
+    const row =
+      rules?.repeatableSchemas && !this.keepsRows
+        ? repeatableRow(this.schema, given, title, rules.singleValidation)
+        : checkedRow(this.schema, given, title);
     const fields = this.codec.encode(row, before);
     this.checkLength(fields, rules);
     if (revision !== this.revision) {
       throw invalidRow(title, 'a getter in it writes to the table');
     }
     const after = this.versionOf(fields, before);
-    if (mayChange && !isStrict && rules.askedStrictness === undefined) {
-      sampleRow(this.schema!, after.row, title, rules);
-    }
     return this.checkedChange(mayExist ? this.versionAt(after.keys[0]!) : before, after);
   }
 
@@ -257,8 +249,7 @@ export class TableStore implements TableSummary {
     if (length <= MAX_COUNTED_LENGTH) {
       return;
     }
-    const limit =
-      rules === undefined || hasRule(rules.format, 'tableAdditions') ? MAX_VALUE_LENGTH : MAX_COUNTED_LENGTH;
+    const limit = rules === undefined || rules.tableAdditions ? MAX_VALUE_LENGTH : MAX_COUNTED_LENGTH;
     if (length > limit) {
       throw invalidRow(this.title, `it has ${length} bytes, and the limit is ${limit}; split it into several rows`);
     }

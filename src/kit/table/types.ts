@@ -57,7 +57,7 @@ export interface TableIndex<Row, Values> extends Iterable<Readonly<Row>> {
   /** Like `range`, with a cursor for the rest. */
   page(options?: RangeOptions<Values>): TablePage<Row>;
   /** Like `range`, but reads each row when a loop asks for it. The loop may write, but not add rows ahead of itself. */
-  scan(options?: RangeOptions<Values>): IterableIterator<Readonly<Row>>;
+  scan(options?: RangeOptions<Values>): IteratorObject<Readonly<Row>, undefined>;
   /** Counts the rows of a range without reading them. */
   count(options?: RangeOptions<Values>): number;
 }

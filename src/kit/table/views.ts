@@ -32,7 +32,7 @@ class IndexView {
   }
 
   range(options?: unknown): Row[] {
-    return this.scan(options).take(Infinity);
+    return this.scan(options).nextRows(Infinity);
   }
 
   scan(options?: unknown): Scan {
@@ -45,7 +45,7 @@ class IndexView {
 
   /** See `unreadRowsOf`. Methods of an instance would take names away from indexes. */
   static unread(view: IndexView, method: 'range' | 'page', options: unknown): unknown {
-    return method === 'page' ? view.#page(options, true) : view.scan(options).take(Infinity, true);
+    return method === 'page' ? view.#page(options, true) : view.scan(options).nextRows(Infinity, true);
   }
 
   #page(options: unknown, isUnread: boolean): TablePage<Row> {
@@ -54,7 +54,7 @@ class IndexView {
       throw invalidRange(this.#store, 'limit is 0; a page needs at least 1');
     }
     const scan = new Scan(this.#store, this.#access, range);
-    const rows = scan.take(Infinity, isUnread);
+    const rows = scan.nextRows(Infinity, isUnread);
     const key = scan.finishPage();
     return { rows, next: key === undefined ? null : cursorAt(this.#store, range, key) };
   }

@@ -98,7 +98,7 @@ export function checkedService(
     },
     onSessionMessage(given, timestamp, buffer, offset, length) {
       const session = withPrincipal(given);
-      const message = decodeMessage(buffer, offset, length, kit.format);
+      const message = decodeMessage(buffer, offset, length, kit.core.rules);
       kit.onSessionMessage(session, timestamp, buffer, offset, length);
       if (message !== undefined && message.kind !== 'digest') {
         compare(timestamp, message, session);

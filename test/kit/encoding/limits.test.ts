@@ -12,6 +12,7 @@ import {
   encodeList,
   isKeyedName,
   roughLength,
+  rulesOfFormat,
   show,
 } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
@@ -204,8 +205,8 @@ describe('encoded data at its limits', () => {
 describe('the rules by which all members judge plain data', () => {
   it('take those keys for indexes that the language does, and fractions too in format 1', () => {
     const keys = ['0', '9', '4294967294', '4294967295', '01', '-1', '', '1.5', '1.234567891'];
-    assert.deepEqual(keys.map(arrayIndexIn(2)), [0, 9, 4_294_967_294, -1, -1, -1, -1, -1, -1]);
-    assert.deepEqual(keys.map(arrayIndexIn(1)), [0, 9, 4_294_967_294, -1, -1, -1, -1, 1.5, -1]);
+    assert.deepEqual(keys.map(arrayIndexIn(rulesOfFormat(2))), [0, 9, 4_294_967_294, -1, -1, -1, -1, -1, -1]);
+    assert.deepEqual(keys.map(arrayIndexIn(rulesOfFormat(1))), [0, 9, 4_294_967_294, -1, -1, -1, -1, 1.5, -1]);
   });
 
   it('count 9 bytes for a number or a container, and 3 more than its characters for a text', () => {

@@ -137,7 +137,7 @@ describe('a service with a log of an earlier format', () => {
         member.call(['add', 1]);
         return member.takeOffers();
       });
-      assert.deepEqual(offers, [[], [{ ...USE_FORMAT, keepsStrictness: true }]]);
+      assert.deepEqual(offers, [[], [USE_FORMAT]]);
     }
   });
 

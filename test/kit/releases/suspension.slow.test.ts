@@ -114,7 +114,7 @@ describe('A skip in a release', () => {
       await client.pay();
       await site.sleep(2000);
       for (const { core } of services) {
-        core.state.rules.format = 5;
+        core.resolveRules(5, undefined);
       }
       await deploy(sweeping(2), { dryRun: true });
       assert.equal(services[0]!.format, 5);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect, types } from 'node:util';
-import { encode, roughLength } from '../../../src/kit/encoding/mod.ts';
+import { encode, roughLength, rulesOfFormat } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 
 interface Account {
@@ -192,7 +192,7 @@ describe('TrackedState', () => {
     const sum = () => tracked.writable.rows.reduce((total, { value }) => total + value, 0);
     assert.equal(sum(), 190);
     tracked.commit();
-    tracked.rules.format = 2;
+    tracked.rules = rulesOfFormat(2);
     assert.equal(sum(), 190);
   });
 
@@ -519,7 +519,7 @@ describe('TrackedState', () => {
     ];
     assert.deepEqual([tracked.commit(), tracked.hash], [0, 0]);
     assert.deepEqual(look(tracked.writable), [false, false, 'NOT_PLAIN_DATA', 'TypeError']);
-    tracked.rules.format = 2;
+    tracked.rules = rulesOfFormat(2);
     assert.equal(types.isMap(tracked.writable.map), false);
     tracked.rollback();
     assert.deepEqual(look(tracked.writable), [true, true, undefined, 'NOT_PLAIN_DATA']);
@@ -527,7 +527,7 @@ describe('TrackedState', () => {
     const { hash } = tracked;
     assert.deepEqual([tracked.commit(), tracked.hash], [0, hash]);
     tracked.rollback();
-    tracked.rules.format = 1;
+    tracked.rules = rulesOfFormat(1);
     assert.equal(types.isMap(tracked.writable.map), false);
     assert.deepEqual(tracked.raw, { map: new Map(), set: new Set(), list: [1], total: 0 });
   });

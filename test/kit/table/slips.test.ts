@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { z } from 'zod';
+import { rulesOfFormat } from '../../../src/kit/encoding/mod.ts';
 import { defineService, type Table, table, topic } from '../../../src/kit/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 import { mockCluster } from '../../../src/kit/testing/mod.ts';
@@ -114,7 +115,7 @@ describe('A schema that changes its argument', () => {
     const state = new TrackedState({ items }, 6);
     state.writable.items.insert(item());
     state.commit();
-    state.rules.format = 7;
+    state.rules = rulesOfFormat(7);
     assert.throws(() => state.writable.items.update(1, { at: new Date(1) }), { code: 'INVALID_ROW' });
     assert.equal(state.writable.items.get(1)!.price, 500);
   });

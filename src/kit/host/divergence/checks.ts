@@ -17,8 +17,6 @@ import { copyDiffers, type Verifier, type Window } from './verifier.ts';
 
 /** The delay between a change and the comparison of the members, in milliseconds. */
 const CHECK_DELAY_MS = 250;
-/** The first log format in which a single member puts digests into the log too. */
-const DIGEST_FORMAT = 5;
 const UNKNOWN_LEADER = -1;
 const MAX_WINDOWS = 300;
 
@@ -277,7 +275,7 @@ export class Checks implements CallObserver {
   get #publishes(): boolean {
     return (
       this.watch !== undefined ||
-      (this.#verifier.onLeaderDigest !== undefined && this.#p.upgrade.core.format >= DIGEST_FORMAT)
+      (this.#verifier.onLeaderDigest !== undefined && this.#p.upgrade.core.rules.singleMemberDigests)
     );
   }
 

@@ -1,5 +1,6 @@
 import { type Wrong, whoIsWrong } from '../../../cluster/protocol/mod.ts';
 import { AeronError, AeronEvent } from '../../../platform/mod.ts';
+import { FIRST_FORMAT } from '../../encoding/mod.ts';
 import type { Digest } from '../machine/digest.ts';
 import { describeRuntimes } from './runtime.ts';
 
@@ -96,7 +97,7 @@ export class Comparison {
 
   /** The newest log format that all members support. */
   get knownFormat(): number {
-    return Math.min(...this.#memberIds().map((id) => this.#newestFormats.get(id) ?? 1));
+    return Math.min(...this.#memberIds().map((id) => this.#newestFormats.get(id) ?? FIRST_FORMAT));
   }
 
   /** Whether this member may be wrong: it is, or that cannot be determined yet. */

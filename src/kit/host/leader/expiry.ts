@@ -30,16 +30,16 @@ export class Expiry {
       return;
     }
     this.#dueNs = nowNs + this.#intervalNs;
-    const { clients, format, keys, service, topics } = upgrade.core;
+    const { clients, keys, rules, service, topics } = upgrade.core;
     if (clients.length + keys.length + topics.length === 0) {
       return;
     }
-    if (format < 5) {
+    if (!rules.expiry) {
       report(
         new AeronEvent(
           'CONFIGURATION',
           `retention does not cover the topics and stored results of service '${service.name}' yet, because its log has format ` +
-            `${format}; the first call an hour after all members were upgraded changes that`,
+            `${rules.format}; the first call an hour after all members were upgraded changes that`,
         ),
       );
       return;

@@ -10,7 +10,7 @@ import {
   UseFormatEncoder,
   UseVersionEncoder,
 } from '../../codecs/mod.ts';
-import { encode as encodeValue, type LogFormat } from '../../encoding/mod.ts';
+import { encode as encodeValue, type LogFormat, rulesOfFormat } from '../../encoding/mod.ts';
 import type { ClientMessage } from '../machine/client-messages.ts';
 import type { ReleaseStep } from '../machine/releases.ts';
 
@@ -47,7 +47,7 @@ export class LeaderMessages {
   useFormat(nowMs: number, format: LogFormat, keepsStrictness = false): void {
     this.#tell(nowMs, (buffer) => {
       const encoder = new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, header).format(format);
-      if (format >= 6) {
+      if (rulesOfFormat(format).timeZone) {
         const zone = unguarded(localTimeZone);
         encoder.putPayload(encodeValue(keepsStrictness ? [zone, true] : zone));
       }

@@ -1,7 +1,7 @@
 import { SECOND_NS } from '../../../agrona/internal.ts';
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
-import { READ_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
+import type { UpgradeFacts } from '../../encoding/mod.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { OutcomeList } from '../machine/outcome-list.ts';
 import type { HostParts } from '../parts.ts';
@@ -57,7 +57,7 @@ export class Leader {
       ),
     );
     this.reads = new UnloggedQueries(parts, egress);
-    egress.acceptsReads = () => parts.upgrade.core.format >= READ_FORMAT;
+    egress.acceptsReads = () => parts.upgrade.core.rules.unloggedQueries;
     egress.stampsQueries = thread?.answersFromLaterState !== true;
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(
@@ -189,7 +189,12 @@ export class Leader {
     const { cluster, role, upgrade } = this.#p;
     const { core } = upgrade;
     const isFull = this.#heap?.isFull === true;
-    if (isFull === core.isGrowthLimited || core.format === 1 || cluster.role !== ClusterRole.LEADER || !role.isMember) {
+    if (
+      isFull === core.isGrowthLimited ||
+      !core.rules.limitedGrowth ||
+      cluster.role !== ClusterRole.LEADER ||
+      !role.isMember
+    ) {
       return;
     }
     // The consensus module may drop the offer, so it is repeated until it appears in the log.

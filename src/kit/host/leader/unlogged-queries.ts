@@ -2,7 +2,7 @@ import { acceptReads, type ClientSession, type Reader } from '../../../cluster/s
 import { guarded } from '../../../platform/guard/mod.ts';
 import type { SbeBuffer } from '../../../sbe/mod.ts';
 import { QueriesDecoder } from '../../codecs/mod.ts';
-import { READ_FORMAT, requestsPieces } from '../../encoding/mod.ts';
+import { requestsPieces } from '../../encoding/mod.ts';
 import { unitsPerMs } from '../cluster-timers.ts';
 import { decodeMessage } from '../machine/client-messages.ts';
 import type { HostParts } from '../parts.ts';
@@ -23,7 +23,7 @@ export class UnloggedQueries implements Reader {
   /** Called on the leader after a call or a timer. Only a logged one can settle which version of the service answers in a term. */
   enable(): void {
     const { cluster, upgrade } = this.#p;
-    if (upgrade.core.format >= READ_FORMAT && upgrade.phase === 'serving') {
+    if (upgrade.core.rules.unloggedQueries && upgrade.phase === 'serving') {
       acceptReads(cluster, this);
     }
   }
@@ -32,7 +32,7 @@ export class UnloggedQueries implements Reader {
     'onSessionMessage',
     (session: ClientSession, timestamp: bigint, message: SbeBuffer): void => {
       const { cluster, upgrade } = this.#p;
-      const batch = decodeMessage(message, 0, message.u8.length, upgrade.core.format);
+      const batch = decodeMessage(message, 0, message.u8.length, upgrade.core.rules);
       if (batch?.kind !== 'calls') {
         return;
       }

@@ -17,7 +17,7 @@ import {
   UseFormatDecoder,
   UseVersionDecoder,
 } from '../../codecs/mod.ts';
-import { type CallBatch, decode, type LogFormat, NEWEST_FORMAT, READ_FORMAT } from '../../encoding/mod.ts';
+import { type CallBatch, decode, FIRST_FORMAT, type LogRules, NEWEST_LOG_RULES } from '../../encoding/mod.ts';
 import type { Digest } from './digest.ts';
 import type { ReleaseStep } from './releases.ts';
 
@@ -94,17 +94,17 @@ export function decodeMessage(
   buffer: SbeBuffer,
   offset: number,
   length: number,
-  format: LogFormat = NEWEST_FORMAT,
+  rules: LogRules = NEWEST_LOG_RULES,
 ): ClientMessage | undefined {
   try {
-    return decodeFields(buffer, offset, length, format);
+    return decodeFields(buffer, offset, length, rules);
   } catch {
     // A field has a value that no client of the kit sends.
     return undefined;
   }
 }
 
-function decodeFields(buffer: SbeBuffer, offset: number, length: number, format: LogFormat): ClientMessage | undefined {
+function decodeFields(buffer: SbeBuffer, offset: number, length: number, rules: LogRules): ClientMessage | undefined {
   if (length < HEADER_LENGTH) {
     return undefined;
   }
@@ -118,25 +118,25 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
   }
   switch (header.templateId()) {
     case CallsDecoder.TEMPLATE_ID:
-      return batchOf(calls.wrap(buffer, start, blockLength, header.version()), end, format);
+      return batchOf(calls.wrap(buffer, start, blockLength, header.version()), end, rules);
     case CallsAfterQueriesDecoder.TEMPLATE_ID:
     case QueriesDecoder.TEMPLATE_ID: {
       const isRead = header.templateId() === QueriesDecoder.TEMPLATE_ID;
       const message = (isRead ? queries : callsAfterQueries).wrap(buffer, start, blockLength, header.version());
-      return format < READ_FORMAT
+      return !rules.unloggedQueries
         ? undefined
-        : Object.assign(batchOf(message, end, format), { isRead, after: message.after() });
+        : Object.assign(batchOf(message, end, rules), { isRead, after: message.after() });
     }
     case FollowDecoder.TEMPLATE_ID: {
-      const topic = decoded(bytesOf(follow.wrap(buffer, start, blockLength, header.version()), end), format);
+      const topic = decoded(bytesOf(follow.wrap(buffer, start, blockLength, header.version()), end), rules);
       return typeof topic === 'string' ? { kind: 'follow', topic, number: follow.number() } : undefined;
     }
     case UnfollowDecoder.TEMPLATE_ID: {
-      const topic = decoded(bytesOf(unfollow.wrap(buffer, start, blockLength, header.version()), end), format);
+      const topic = decoded(bytesOf(unfollow.wrap(buffer, start, blockLength, header.version()), end), rules);
       return typeof topic === 'string' ? { kind: 'unfollow', topic } : undefined;
     }
     case UnwatchDecoder.TEMPLATE_ID: {
-      const ids = decoded(bytesOf(unwatch.wrap(buffer, start, blockLength, header.version()), end), format);
+      const ids = decoded(bytesOf(unwatch.wrap(buffer, start, blockLength, header.version()), end), rules);
       return Array.isArray(ids) ? { kind: 'unwatch', ids } : undefined;
     }
     case DigestDecoder.TEMPLATE_ID: {
@@ -153,7 +153,7 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
         hash: digest.hash(),
         snapshotPosition: digest.snapshotPosition(),
         snapshotHash: digest.snapshotHash(),
-        newestFormat: digest.newestFormat() ?? 1,
+        newestFormat: digest.newestFormat() ?? FIRST_FORMAT,
         nextVersion: (hasNext && digest.nextVersion()) || 0,
         nextHash: (hasNext && digest.nextHash()) || 0,
         ...(runtime ? { runtime } : {}),
@@ -171,7 +171,7 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
       useVersion.wrap(buffer, start, blockLength, header.version());
       return { kind: 'useVersion', preparedAt: useVersion.preparedAt(), version: useVersion.serviceVersion() };
     case UseFormatDecoder.TEMPLATE_ID: {
-      const payload = decoded(bytesOf(useFormat.wrap(buffer, start, blockLength, header.version()), end), format);
+      const payload = decoded(bytesOf(useFormat.wrap(buffer, start, blockLength, header.version()), end), rules);
       const [zone, keeps] = Array.isArray(payload) ? payload : [payload];
       const hasZone = typeof zone === 'string' || typeof zone === 'number';
       return {
@@ -193,9 +193,9 @@ function decodeFields(buffer: SbeBuffer, offset: number, length: number, format:
   }
 }
 
-function batchOf(message: CallsDecoder | CallsAfterQueriesDecoder | QueriesDecoder, end: number, format: LogFormat) {
+function batchOf(message: CallsDecoder | CallsAfterQueriesDecoder | QueriesDecoder, end: number, rules: LogRules) {
   const payload = bytesOf(message, end);
-  const list = decoded(payload, format);
+  const list = decoded(payload, rules);
   return {
     kind: 'calls' as const,
     clientId: message.clientId(),
@@ -223,9 +223,9 @@ function bytesOf(message: WithPayload, end: number): Uint8Array | undefined {
 }
 
 /** Returns an AeronError if the payload is malformed. */
-function decoded(payload: Uint8Array | undefined, format: LogFormat): unknown {
+function decoded(payload: Uint8Array | undefined, rules: LogRules): unknown {
   try {
-    return payload && decode(payload, true, format);
+    return payload && decode(payload, true, rules);
   } catch (error) {
     return error;
   }

@@ -1,8 +1,8 @@
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService, EffectOutcome } from '../../definition/mod.ts';
-import { decode, type LogFormat } from '../../encoding/mod.ts';
+import { decode, type LogRules } from '../../encoding/mod.ts';
 import { PASSING_LIMITS } from './call-failures.ts';
-import { KEPT_OUTCOME_FORMAT, type Outbox, type PendingEffect } from './outbox.ts';
+import type { Outbox, PendingEffect } from './outbox.ts';
 import { isFailure, isResult } from './outcome-encoding.ts';
 
 /** The maximum number of kept outcomes that one request retries, so that a backlog does not delay other calls. */
@@ -11,7 +11,7 @@ const MAX_RETRIES = 100;
 export interface EffectHost {
   readonly service: AnyService;
   readonly outbox: Outbox;
-  readonly format: LogFormat;
+  readonly rules: LogRules;
   readonly nowMs: number;
   onClaim?(key: string, id: string): void;
   /** Runs the outcome handler, if there is one, and returns how that has ended. `outcome` creates a new copy each time. */
@@ -31,12 +31,12 @@ interface HandlerFailure {
  * @throws AeronError MALFORMED_MESSAGE
  */
 export function applyOutcome(host: EffectHost, effect: PendingEffect, outcome: Uint8Array): void {
-  const { service, outbox, format, nowMs } = host;
+  const { service, outbox, rules, nowMs } = host;
   const failure = settle(host, effect, () => endingIn(outcome));
   if (failure === undefined) {
     return;
   }
-  if (format < KEPT_OUTCOME_FORMAT) {
+  if (!rules.keptOutcomes) {
     outbox.giveUp(effect, failure.error);
     return;
   }

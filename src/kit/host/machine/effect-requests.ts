@@ -12,7 +12,7 @@ import {
 } from '../../encoding/mod.ts';
 import { mayActAs } from './access.ts';
 import { applyOutcome, type EffectHost, retryKeptOutcomes, settle } from './effect-outcomes.ts';
-import { KEPT_OUTCOME_FORMAT, type Outbox, type PendingEffect } from './outbox.ts';
+import type { Outbox, PendingEffect } from './outbox.ts';
 import { reportOutbox } from './outbox-report.ts';
 import { failureOf, resultOf } from './outcome-encoding.ts';
 
@@ -115,7 +115,7 @@ function report(host: EffectHost, { key, lease, end }: EffectRequest & { action:
   } else if (end.next === 'give up') {
     outbox.giveUp(effect, end.error);
   } else {
-    outbox.fail(effect, end.error, nowMs, host.format >= KEPT_OUTCOME_FORMAT ? requestedDelayMs(end, nowMs) : 0);
+    outbox.fail(effect, end.error, nowMs, host.rules.requestedDelays ? requestedDelayMs(end, nowMs) : 0);
   }
   outbox.unblockedMs.set(effect.name, nowMs);
   outbox.wake(effect.name);

@@ -8,7 +8,7 @@ import {
   type RowsAnswer,
   type RowsQuestion,
 } from '../../definition/mod.ts';
-import { decode, encode, hasRule } from '../../encoding/mod.ts';
+import { decode, encode } from '../../encoding/mod.ts';
 import type { TrackedState } from '../../state/mod.ts';
 import type { Change, Row, TableStore } from '../../table/mod.ts';
 import type { Topics } from './topics.ts';
@@ -147,7 +147,7 @@ export class FollowedTables {
   }
 
   get #isActive(): boolean {
-    return hasRule(this.#state.rules.format, 'followedTables');
+    return this.#state.rules.followedTables;
   }
 
   #note({ field }: TableStore, { before, after }: Change): void {

@@ -14,7 +14,7 @@ import {
   TOPIC_CURSOR,
   type User,
 } from '../../definition/mod.ts';
-import { encode, hashOf, type LogFormat, MAX_EFFECT_LENGTH, NO_EFFECTS_YET } from '../../encoding/mod.ts';
+import { encode, hashOf, type LogRules, MAX_EFFECT_LENGTH, NO_EFFECTS_YET } from '../../encoding/mod.ts';
 import type { FollowedTables } from './followed-tables.ts';
 import { EFFECT_OVERHEAD, type Outbox } from './outbox.ts';
 import { SeededRandom } from './random.ts';
@@ -41,7 +41,7 @@ export interface Effects {
   readonly topics: Topics;
   readonly followed: FollowedTables | undefined;
   readonly outbox: Outbox;
-  readonly format: LogFormat;
+  readonly rules: LogRules;
   readonly callLog: { readonly log: ServiceLog };
   readonly remarks: { onEffect(id: string): void };
   /** The id of the last created timer. */
@@ -138,10 +138,10 @@ export class HandlerContext implements Context {
 
   cancel(key: string): boolean {
     this.#effects.state.refuseDebugger();
-    const { timers, format } = this.#effects;
+    const { timers, rules } = this.#effects;
     const exists = this.#hasTimer(key);
     if (exists) {
-      this.#newTimers -= format >= 3 ? 1 : 0;
+      this.#newTimers -= rules.movedTimers ? 1 : 0;
       this.hash = hashOf(key, this.hash);
       this.#later(() => timers.cancel(key));
       this.#keys = (this.#keys ?? new Map()).set(key, false);
@@ -190,12 +190,12 @@ export class HandlerContext implements Context {
 
   effect(name: string, value: unknown): void {
     this.#effects.state.refuseDebugger();
-    const { service, outbox, format } = this.#effects;
+    const { service, outbox, rules } = this.#effects;
     if (!Object.hasOwn(service.effects, name)) {
       const names = Object.keys(service.effects).join(', ') || 'none';
       throw new AeronError('UNKNOWN_EFFECT', `service '${service.name}' declares no effect '${name}', but: ${names}`);
     }
-    if (format < 5) {
+    if (!rules.effects) {
       throw new AeronError('EFFECTS_UNAVAILABLE', NO_EFFECTS_YET);
     }
     const { maxPending } = service.effects[name]!;
@@ -250,14 +250,14 @@ export class HandlerContext implements Context {
     intervalMs?: number,
   ): void {
     this.#effects.state.refuseDebugger();
-    const { service, timers, format } = this.#effects;
+    const { service, timers, rules } = this.#effects;
     if (!Object.hasOwn(service.timers, name)) {
       const names = Object.keys(service.timers).join(', ') || 'none';
       throw new AeronError('UNKNOWN_TIMER', `service '${service.name}' defines no timer '${name}', but: ${names}`);
     }
     const { maxTimers } = service.limits;
     const key = options?.key;
-    const isMoved = format >= 3 && key !== undefined && this.#hasTimer(key);
+    const isMoved = rules.movedTimers && key !== undefined && this.#hasTimer(key);
     if (!isMoved && timers.size + this.#newTimers >= maxTimers) {
       throw new AeronError(
         'TOO_MANY_TIMERS',

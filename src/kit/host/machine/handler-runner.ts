@@ -1,6 +1,6 @@
 import { AeronError } from '../../../platform/mod.ts';
 import { type Caller, maxQueryLength, Rejection } from '../../definition/mod.ts';
-import { decode, hashOf, hasRule, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
+import { decode, hashOf, parseSlotKey, roughLength, unorderedHashOf } from '../../encoding/mod.ts';
 import type { TrackedState } from '../../state/mod.ts';
 import { refuseDeclarations } from '../../table/mod.ts';
 import { userKey } from './access.ts';
@@ -14,7 +14,6 @@ import { type Effects, HandlerContext, type LogEntry } from './handler-context.t
 import { addOutcomeOf, outcomeOfError, type Run } from './handlers.ts';
 import { type IdempotencyKeys, KEY_OVERHEAD, scopedKey } from './idempotency-keys.ts';
 import { countInheritedKeys, refuseInheritedKeys, removeInheritedKeys } from './inherited-keys.ts';
-import { KEPT_OUTCOME_FORMAT } from './outbox.ts';
 import { bounded, failureCodeOf, failureOf, isFailure, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { PACKED_KEY_LENGTH } from './packed-keys.ts';
@@ -22,7 +21,6 @@ import type { Releases } from './releases.ts';
 import { placeOf } from './skipped-calls.ts';
 import { isTimerSuspended, resumeTimers, skipRun } from './suspension.ts';
 import type { Timer } from './timers.ts';
-import { warnOfToleratedCalls } from './tolerated-calls.ts';
 
 /** The minimum interval between two measurements of the state's size, which take long if the state is large. */
 const MEASURE_INTERVAL_MS = 10_000;
@@ -56,8 +54,6 @@ export class HandlerRunner {
   runs = 0;
   readonly #machine: Machine;
   readonly #report: (error: AeronError) => void;
-  /** That of the running handler. */
-  #title: string | undefined;
   /** Whether the running handler is that of a timer which has already met a limit. */
   #isRetry: boolean = false;
 
@@ -65,11 +61,6 @@ export class HandlerRunner {
     this.#machine = machine;
     this.#report = report;
     machine.releases.onResume = (isNewCode) => resumeTimers(machine, isNewCode);
-    warnOfToleratedCalls(
-      machine.state.rules,
-      () => `${this.#title ?? 'a call'} of service '${machine.service.name}'`,
-      report,
-    );
   }
 
   /** Parks the next due timer if its handler is suspended, which counts as a run. Returns whether it did. */
@@ -84,12 +75,12 @@ export class HandlerRunner {
 
   /** Runs a timer that `takeDue` has returned, and adds its outcome. Returns whether it has met a limit, and will run again. */
   runTimer(handler: Run, timer: Timer, entry: LogEntry, outcomes: OutcomeList): boolean {
-    const { timers, releases, format } = this.#machine;
+    const { timers, releases, rules } = this.#machine;
     const isSingle = timer.intervalMs === undefined;
     this.#isRetry = timer.waiting !== undefined;
     this.change(
       handler,
-      decode(timer.payload, false, format),
+      decode(timer.payload, false, rules),
       undefined,
       entry,
       outcomes,
@@ -97,7 +88,7 @@ export class HandlerRunner {
     );
     this.#isRetry = false;
     const code = failureCodeOf(outcomes.at(0)) ?? '';
-    const waits = PASSING_LIMITS.has(code) && hasRule(format, 'waitingTimers');
+    const waits = PASSING_LIMITS.has(code) && rules.waitingTimers;
     if (waits) {
       timers.retry(timer, code, entry.nowMs);
     } else if (isSingle && releases.isSuspended(handler.title)) {
@@ -120,15 +111,15 @@ export class HandlerRunner {
     const machine = this.#machine;
     const key = caller.user ? userKey(caller.user, idempotencyKey) : scopedKey(caller.principal, idempotencyKey);
     // The handler may change its input.
-    const callHash = (machine.format >= 5 ? unorderedHashOf : hashOf)(input, hashOf(name, 0));
+    const callHash = (machine.rules.unorderedInput ? unorderedHashOf : hashOf)(input, hashOf(name, 0));
     const earlier = machine.keys.get(key);
     if (earlier !== undefined) {
-      // The key may be from before format 5.
+      // The key may be from before the rule `unorderedInput`.
       const isSame = earlier.callHash === callHash || earlier.callHash === hashOf(input, hashOf(name, 0));
       outcomes.add(isSame ? earlier.outcome : KEY_REUSED);
       return;
     }
-    const slotKey = machine.format >= 5 ? parseSlotKey(key) : undefined;
+    const slotKey = machine.rules.slotKeys ? parseSlotKey(key) : undefined;
     if (slotKey !== undefined && machine.keys.isReleased(slotKey)) {
       outcomes.add(UNKNOWN_OUTCOME);
       return;
@@ -137,10 +128,9 @@ export class HandlerRunner {
       outcomes.add(tooManyKeys(machine.service.limits));
       return;
     }
-    this.#title = command.title;
     const isLimited = this.#countsOutcomes;
     machine.keyReserveEnd = isLimited ? (machine.keyReserveEnd ?? machine.keys.length + KEY_RESERVE) : undefined;
-    const isPacked = machine.format >= 5 && slotKey === undefined;
+    const isPacked = machine.rules.packedKeys && slotKey === undefined;
     const keyLength = isPacked ? PACKED_KEY_LENGTH : KEY_OVERHEAD + key.length;
     const mustFree = machine.keys.length < (machine.keyReserveEnd ?? 0) ? 1 : keyLength;
     this.change(command, input, caller, entry, outcomes, isLimited ? -mustFree : 0);
@@ -185,7 +175,7 @@ export class HandlerRunner {
       }
       // The result is encoded before the commit: if it cannot be sent, the command must not be applied.
       const result = handler(machine.state.writable, input, context, machine.state.rules);
-      if (machine.format > 1) {
+      if (machine.rules.safePrototypes) {
         refuseInheritedKeys(inherited);
       }
       addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
@@ -202,12 +192,13 @@ export class HandlerRunner {
       }
       this.#end(undefined);
     } catch (error) {
-      if (machine.format > 1) {
+      if (machine.rules.safePrototypes) {
         removeInheritedKeys(inherited);
       }
       outcomes.removeFrom(length);
       // The details of a rejection may contain parts of the state, which become stale with the rollback.
-      const rejection = machine.format > 1 && Rejection.is(error) ? this.#outcomeOf(handler, error) : undefined;
+      const rejection =
+        machine.rules.stateInRejections && Rejection.is(error) ? this.#outcomeOf(handler, error) : undefined;
       machine.state.rollback();
       context.rollback();
       machine.followed?.end(false);
@@ -308,25 +299,17 @@ export class HandlerRunner {
   bounded(outcome: Uint8Array): Uint8Array {
     const { service, state } = this.#machine;
     const limit = Math.max(MIN_REJECTION_LIMIT, service.limits.maxResultLength);
-    const problem = (): string => `its rejection has ${outcome.length} bytes, and the limit is ${limit}`;
-    return outcome.length > limit && state.rules.refuses('longRejections', problem) ? bounded(outcome, limit) : outcome;
+    return outcome.length > limit && state.rules.boundedRejections ? bounded(outcome, limit) : outcome;
   }
 
   /** Whether the outcome that a call leaves behind counts as growth. */
   get #countsOutcomes(): boolean {
     const { isGrowthLimited, state } = this.#machine;
-    return (
-      isGrowthLimited &&
-      state.rules.refuses(
-        'outcomesInFullMemory',
-        () => 'it stores an idempotency key or a long result while the memory is nearly full',
-      )
-    );
+    return isGrowthLimited && state.rules.countedOutcomes;
   }
 
   #begin({ title }: Run, input: unknown, entry: LogEntry, run: number, isQuery: boolean): void {
     const { service, state, callLog, remarks } = this.#machine;
-    this.#title = title;
     callLog.begin(title, entry, isQuery);
     if (remarks.trace !== undefined) {
       remarks.beginHandler(callLog.callId, entry);
@@ -338,7 +321,6 @@ export class HandlerRunner {
   }
 
   #end(error: unknown, isInterrupted = false): void {
-    this.#title = undefined;
     refuseDeclarations(undefined);
     if (this.#machine.remarks.trace !== undefined) {
       this.#machine.remarks.endHandler();
@@ -376,11 +358,11 @@ export class HandlerRunner {
   }
 
   #outcomeOf({ title }: Run, error: unknown): Uint8Array {
-    const { service, outbox, format, callLog } = this.#machine;
+    const { service, outbox, rules, callLog } = this.#machine;
     // An outcome that waits for room is back pressure, not a bug. A timer that waits was reported at its first run.
     const waits = this.#isRetry
       ? AeronError.is(error) && PASSING_LIMITS.has(error.code)
-      : format >= KEPT_OUTCOME_FORMAT && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
+      : rules.keptOutcomes && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
     return outcomeOfError(
       `${title} of service '${service.name}'`,
       error,

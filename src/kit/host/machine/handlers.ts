@@ -2,7 +2,7 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { guardedPart, ignoringRejections, scoped, scopeOf, useClock } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type Access, type AnyHandler, type AnyService, type Context, Rejection } from '../../definition/mod.ts';
-import type { LogFormat, LogRules } from '../../encoding/mod.ts';
+import type { LogRules } from '../../encoding/mod.ts';
 import { declareTables, tablesIn } from '../../table/mod.ts';
 import { AccessDenied, admit, isGranted, ruleOf } from './access.ts';
 import type { HandlerContext } from './handler-context.ts';
@@ -10,7 +10,6 @@ import { addResult, failureOf, rejectionOf } from './outcome-encoding.ts';
 import type { OutcomeList } from './outcome-list.ts';
 import { validated } from './validation.ts';
 
-const LIBRARY_CLOCK_FORMAT: LogFormat = 6;
 const FROZEN = /read.?only property|not extensible|Cannot delete property/;
 
 /** A handler with its validator, ready to be called. */
@@ -40,7 +39,7 @@ export function runsOf(
             service,
             `${kind} ${name}`,
             (state: unknown, input: unknown, context: HandlerContext, rules: LogRules) => {
-              if (rules.format >= LIBRARY_CLOCK_FORMAT || isPortable(service)) {
+              if (rules.libraryClock || isPortable(service)) {
                 useClock(context);
               }
               context.user = context.caller && admit(service, access, context.caller);

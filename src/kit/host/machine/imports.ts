@@ -1,6 +1,6 @@
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, type Context, isTableTopic, Rejection } from '../../definition/mod.ts';
-import { hasRule, type LogFormat, type LogRules } from '../../encoding/mod.ts';
+import type { LogRules } from '../../encoding/mod.ts';
 import { storeOf, type TableStore, type Tables, type TableView } from '../../table/mod.ts';
 import { refusalOf } from './access.ts';
 import { type Run, runsOf } from './handlers.ts';
@@ -10,7 +10,6 @@ import { type DeclaredObject, outlineOf, requiredFieldsOf } from './schema-outli
 
 /** The built-in command behind `aeron import`. */
 export const IMPORT_CALL = 'aeron:import';
-export const IMPORT_FORMAT: LogFormat = 6;
 const MAX_IMPORTS = 100;
 
 /** How many rows of a file are imported. The importer computes the id of the file and the digest of those rows. */
@@ -36,7 +35,7 @@ export interface ImportStatus {
     readonly outline: readonly DeclaredObject[];
     /** The topics on which handlers may publish the rows, unless the table has a `tableTopic`. */
     readonly topics: readonly string[];
-    /** Set from strictness 8. Files that older clusters have taken keep working there. */
+    /** Set by the rule `unambiguousImports`. */
     readonly refusesUnclear?: true;
   };
 }
@@ -44,7 +43,6 @@ export interface ImportStatus {
 /** The parts of `ServiceCore` that imports use. */
 interface ImportHost {
   readonly service: AnyService;
-  readonly format: LogFormat;
   readonly state: { readonly tables: Tables; readonly rules: LogRules };
   readonly releases: { wantedMs: number };
 }
@@ -86,7 +84,7 @@ export class Imports {
   }
 
   get #isChecked(): boolean {
-    return hasRule(this.#host.format, 'checkedImports');
+    return this.#host.state.rules.checkedImports;
   }
 
   #hasRows({ rows, batch }: ImportRequest): boolean {
@@ -103,7 +101,7 @@ export class Imports {
     const status = { key: store.primary.fields, fields, hasValidator, marks: this.marks };
     const { hidden = [], topics: all = {} } = this.#host.service;
     const topics = isTableTopic(all[store.field!]) ? [] : Object.keys(all).filter((name) => !isTableTopic(all[name]));
-    const strict = this.#host.state.rules.enforces('unclearImports') && { refusesUnclear: true as const };
+    const strict = this.#host.state.rules.unambiguousImports && { refusesUnclear: true as const };
     return this.#isChecked ? { ...status, checks: { hidden, outline: outlineOf(store), topics, ...strict } } : status;
   }
 
@@ -135,7 +133,7 @@ export class Imports {
   }
 }
 
-/** The rule of format 6, which compares only the names at the top level. */
+/** Before `checkedImports`: compares only the names at the top level. */
 function insert(table: TableView, row: Readonly<Record<string, unknown>>): void {
   const stored = table.insert(row);
   const dropped = Object.keys(row).find((field) => row[field] !== undefined && !Object.hasOwn(stored, field));

@@ -9,8 +9,6 @@ const UNNAMED = '0'.repeat(16);
 /** The approximate memory of an effect besides its input, in bytes. */
 export const EFFECT_OVERHEAD = 800;
 const NOTHING = new Uint8Array(0);
-/** The log format from which outcomes are kept, providers can delay a retry, and new code wakes the workers. */
-export const KEPT_OUTCOME_FORMAT = 6;
 /** No attempt starts while the kept outcomes of its name have this many bytes, because its result could not be refused. */
 const MAX_KEPT_LENGTH = 8 * 1024 * 1024;
 

@@ -1,13 +1,12 @@
 import { identityOf } from '../../../agrona/internal.ts';
 import type { AeronError } from '../../../platform/mod.ts';
 import type { Caller } from '../../definition/mod.ts';
-import { hasRule, type LogFormat } from '../../encoding/mod.ts';
+import type { LogRules } from '../../encoding/mod.ts';
 import { isOperator } from './access.ts';
 import { failureOf, resultOf } from './outcome-encoding.ts';
 
 /** The built-in call through which operators send a `ReleaseRequest`. It returns a `ReleaseStatus`. */
 export const RELEASE_CALL = 'aeron:releases';
-export const RELEASE_FORMAT: LogFormat = 5;
 
 const PORTABLE_HEAD = '// aeron-ts release 2 ';
 const NEWER_HEAD = /^\/\/ aeron-ts release (2 |1 \w+\n\/\/ \{"converted")/;
@@ -237,16 +236,16 @@ export class Releases {
   }
 
   /** Returns the outcome of a `RELEASE_CALL`; undefined if the format has no such call. */
-  answer(input: unknown, caller: Caller, nowMs: number, format: LogFormat): Uint8Array | undefined {
+  answer(input: unknown, caller: Caller, nowMs: number, rules: LogRules): Uint8Array | undefined {
     const identity = caller.user === undefined ? identityOf(caller.principal) : undefined;
     const mayDeploy = isOperator(identity?.role);
     const request = Object(input) as ReleaseRequest;
-    if (format < RELEASE_FORMAT) {
+    if (!rules.releases) {
       this.wantedMs = mayDeploy && request.kind === 'enable' ? nowMs : this.wantedMs;
       return undefined;
     }
     const isOpen = request.kind === 'list' && caller.user === undefined && caller.principal.length === 0;
-    const answer = mayDeploy || isOpen ? this.#answer(request, identity?.name, nowMs, format) : NOT_SECURED;
+    const answer = mayDeploy || isOpen ? this.#answer(request, identity?.name, nowMs, rules) : NOT_SECURED;
     return 'code' in answer ? failureOf(answer.code, answer.message) : resultOf(answer);
   }
 
@@ -327,7 +326,7 @@ export class Releases {
     request: ReleaseRequest,
     operator: string | undefined,
     nowMs: number,
-    format: LogFormat,
+    rules: LogRules,
   ): ReleaseStatus | DeployFailure {
     const { pending, activations, files, outcomes } = this.table;
     const progress = pending?.progress === undefined ? {} : { progress: pending.progress };
@@ -339,7 +338,7 @@ export class Releases {
           ...(isPortableFile(files.get(each.hash)) && { portable: true as const }),
         })),
         ...(pending &&
-          hasRule(format, 'tablePlans') && {
+          rules.tablePlans && {
             pending: { id: pending.id, hash: pending.hash, by: pending.operator ?? 'members', ...progress },
           }),
       };

@@ -7,14 +7,16 @@ import {
   EFFECTS,
   encode,
   hashOf,
-  hasRule,
   isKeyedName,
   isUserName,
   type LogFormat,
+  type LogRules,
   NEWEST_FORMAT,
   requestsPieces,
   requestsStamp,
   roughLength,
+  rulesOfFormat,
+  strictnessAfter,
   watchIdOf,
   withElement,
 } from '../../encoding/mod.ts';
@@ -33,7 +35,7 @@ import type { LogEntry } from './handler-context.ts';
 import { HandlerRunner, type Machine } from './handler-runner.ts';
 import { type Run, runsOf } from './handlers.ts';
 import { IdempotencyKeys } from './idempotency-keys.ts';
-import { IMPORT_CALL, IMPORT_FORMAT, type ImportRequest, Imports } from './imports.ts';
+import { IMPORT_CALL, type ImportRequest, Imports } from './imports.ts';
 import { EFFECT_OVERHEAD, Outbox } from './outbox.ts';
 import { failureOf, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
@@ -87,8 +89,10 @@ export class ServiceCore implements Machine {
   skipped: ReadonlySet<string> = new Set();
   /** The cluster time of the last measurement of the state's size. */
   measuredMs = 0;
-  /** The zone of date-times that name none. Before format 6 it is undefined, and each machine uses its own. */
+  /** The zone of date-times that name none. Before the rule `timeZone` it is undefined, and each machine uses its own. */
   timeZone: TimeZone | undefined;
+  /** The strictness that the log has kept from an earlier format. Undefined if it has that of its format. */
+  keptStrictness: number | undefined;
   observers: readonly CallObserver[] = [];
   readonly callLog: CallLog = new CallLog(this);
   /** A member passes its own to each core, so that they outlast a deploy. */
@@ -121,7 +125,7 @@ export class ServiceCore implements Machine {
     this.outbox = new Outbox(service.effects, () => this.topics.publish(EFFECTS, WAKE_UP));
     this.state = new TrackedState(state, format, decodedLength !== undefined);
     this.state.tableLimits.maxStateLength = service.limits.maxStateLength;
-    this.state.rules.askedStrictness = service.strictness;
+    this.resolveRules(format, undefined);
     this.followed = followTables(service, this.state, this.topics);
     this.stateLength = decodedLength ?? roughLength(state);
     this.imports = new Imports(this);
@@ -131,6 +135,10 @@ export class ServiceCore implements Machine {
     this.#queries = runsOf('query', QueryTrace.wrap(service.queries), service);
     this.#timers = runsOf('timer', service.timers, service);
     this.#outcomes = runsOf('outcome', service.outcomes, service);
+  }
+
+  get rules(): LogRules {
+    return this.state.rules;
   }
 
   get format(): LogFormat {
@@ -160,12 +168,12 @@ export class ServiceCore implements Machine {
   /** Gives the determinism guard the rules of the log, for the rest of the running callback. */
   instructGuard(): void {
     useTimeZone(this.timeZone);
-    allowLibraryOutput(hasRule(this.format, 'libraryOutput'));
+    allowLibraryOutput(this.rules.libraryOutput);
   }
 
   /** Registers a client, and returns its id. */
   openClient(sender: Sender, { position, nowMs }: LogEntry): number {
-    let id = this.format >= 5 ? clientIdAt(position, nowMs) : position;
+    let id = this.rules.timedClientIds ? clientIdAt(position, nowMs) : position;
     while (this.clients.get(id) !== undefined) {
       id++; // Cluster time has gone back.
     }
@@ -173,11 +181,17 @@ export class ServiceCore implements Machine {
     return id;
   }
 
+  /** Takes the rules of a log that already has this format. */
+  resolveRules(format: LogFormat, keptStrictness: number | undefined): void {
+    this.keptStrictness = keptStrictness;
+    this.state.rules = rulesOfFormat(format, this.service.strictness ?? keptStrictness);
+  }
+
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
   useFormat(format: LogFormat, timeZone?: TimeZone, keepsStrictness = false): void {
     const marks = this.followed?.marks;
     this.timeZone ??= timeZone;
-    this.state.rules.adopt(format, keepsStrictness);
+    this.resolveRules(format, strictnessAfter(this.format, format, this.keptStrictness, keepsStrictness));
     markGaps(this.topics, marks, this.followed);
     this.state.hash = hashOf(format, this.state.hash);
   }
@@ -324,7 +338,7 @@ export class ServiceCore implements Machine {
   /** When the entry itself is applied, these calls are recognised as duplicates. */
   #applyCallsBefore({ batch, caller, sequence, sessionId = 0 }: Question, entry: LogEntry): void {
     if (batch?.payload !== undefined && (this.clients.get(batch.clientId)?.applied ?? Infinity) + 1 < sequence) {
-      const calls = (decode(batch.payload, true, this.format) as unknown[]).slice(0, sequence - batch.firstSequence);
+      const calls = (decode(batch.payload, true, this.rules) as unknown[]).slice(0, sequence - batch.firstSequence);
       const sender = { id: sessionId, encodedPrincipal: caller.principal };
       this.call({ ...batch, calls }, sender, { ...entry, isLeader: false }, NO_ANSWERS);
       this.#startedAt = entry.position;
@@ -347,8 +361,8 @@ export class ServiceCore implements Machine {
   ): boolean {
     const isCall = Array.isArray(call);
     const head = isCall ? call[0] : undefined;
-    const isKeyed = typeof head !== 'string' && this.format > 2 && isKeyedName(head);
-    const hasUser = typeof head !== 'string' && this.format >= 5 && isUserName(head);
+    const isKeyed = typeof head !== 'string' && this.rules.idempotencyKeys && isKeyedName(head);
+    const hasUser = typeof head !== 'string' && this.rules.users && isUserName(head);
     const name = isKeyed || hasUser ? head[0] : head;
     const key = isKeyed || hasUser ? head[1] : undefined;
     const isVisitor = isCall && call.length > 2 && call.includes(null, 2) && hasAccessRules(this.service);
@@ -360,7 +374,7 @@ export class ServiceCore implements Machine {
       outcomes.add(kept);
       return true;
     }
-    const watchId = isCall && this.format >= 5 ? watchIdOf(call) : undefined;
+    const watchId = isCall && this.rules.watches ? watchIdOf(call) : undefined;
     const command = this.#commands.get(name);
     const query = command === undefined ? this.#queries.get(name) : undefined;
     if (isNew) {
@@ -389,19 +403,19 @@ export class ServiceCore implements Machine {
       );
       return true;
     }
-    if (command === undefined && name === EFFECTS && this.format >= 5) {
+    if (command === undefined && name === EFFECTS && this.rules.effects) {
       outcomes.add(applyEffectRequest(this.#effectHost(entry), input, caller));
       this.state.hash = outcomes.hashOfLast(this.state.hash);
       this.clients.keep(client, sequence, outcomes);
       return true;
     }
-    if (command === undefined && name === IMPORT_CALL && this.format >= IMPORT_FORMAT) {
+    if (command === undefined && name === IMPORT_CALL && this.rules.imports) {
       this.#runner.change(this.imports.run, input, caller, entry, outcomes);
       if (isResult(outcomes.at(outcomes.length - 1))) {
         this.imports.commit(input as ImportRequest);
       }
     } else if (command === undefined) {
-      const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.format);
+      const ofReleases = name === RELEASE_CALL && this.releases.answer(input, caller, entry.nowMs, this.rules);
       outcomes.add(ofReleases || this.#runner.bounded(unknownCall(this.service, call, name)));
     } else if (watchId !== undefined) {
       outcomes.add(failureOf('UNKNOWN_CALL', `'${name}' is a command, and only queries can be watched`));
@@ -466,7 +480,7 @@ export class ServiceCore implements Machine {
       return outcomes.at(0);
     };
     const onClaim = (key: string, id: string): void => this.remarks.onClaim(key, id);
-    return { service, outbox, format: this.format, nowMs: entry.nowMs, runHandler, onClaim };
+    return { service, outbox, rules: this.rules, nowMs: entry.nowMs, runHandler, onClaim };
   }
 
   /** Whether the maximum number or length of outcomes is stored for a client, because it does not acknowledge them. */

@@ -2,7 +2,16 @@ import { messageOf } from '../../../agrona/internal.ts';
 import { scoped, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, rowStepOf } from '../../definition/mod.ts';
-import { decode, encode, encodeState, hashOf, type LogFormat, NEWEST_FORMAT, roughLength } from '../../encoding/mod.ts';
+import {
+  decode,
+  encode,
+  encodeState,
+  hashOf,
+  isSupportedFormat,
+  type LogFormat,
+  NEWEST_FORMAT,
+  roughLength,
+} from '../../encoding/mod.ts';
 import {
   copyState,
   describeTables,
@@ -79,7 +88,7 @@ export function encodeSnapshot(core: ServiceCore): Uint8Array {
 /** The result shares its objects with the core. */
 export function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
-  const { raw, rules, tables } = core.state;
+  const { raw, tables } = core.state;
   const followed = core.followed?.marks ?? [];
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
@@ -103,7 +112,7 @@ export function snapshotOfCore(core: ServiceCore): Snapshot {
     ...(core.topics.marks.length > 0 && { topicMarks: core.topics.marks }),
     ...(core.pausedAt !== 0 && { pausedAt: core.pausedAt }),
     ...(core.timeZone !== undefined && { timeZone: core.timeZone }),
-    ...(rules.keptStrictness !== undefined && { strictness: rules.keptStrictness }),
+    ...(core.keptStrictness !== undefined && { strictness: core.keptStrictness }),
     hash: core.state.hash,
     topics: [...core.topics].map(([name, { newest, messages }]) => [name, newest, messages]),
   };
@@ -209,7 +218,7 @@ function growthOfTables(before: unknown, after: unknown): number {
 
 /** Gives a new version of a service everything but the state of the old one: its clients, timers, topics and so on. */
 export function continueIn(next: ServiceCore, old: ServiceCore): ServiceCore {
-  next.state.rules.format = old.format;
+  next.resolveRules(old.format, old.keptStrictness);
   old.state.dropCache();
   return filled(next, { ...snapshotOfCore(old), packedKeys: old.keys.packed.copy().snapshot() });
 }
@@ -237,7 +246,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
   core.topics.marks = snapshot.topicMarks ?? [];
   core.pausedAt = snapshot.pausedAt ?? 0;
   core.timeZone = snapshot.timeZone;
-  core.state.rules.keptStrictness = snapshot.strictness;
+  core.resolveRules(core.format, snapshot.strictness);
   core.state.hash = snapshot.hash;
   for (const [name, newest, messages] of snapshot.topics) {
     core.topics.restore(name, new History(newest, messages));
@@ -263,7 +272,7 @@ function checkHeader({ name, version }: AnyService, header: SnapshotHeader): voi
 }
 
 function checkFormat(header: SnapshotHeader): void {
-  if (header.format > NEWEST_FORMAT) {
+  if (!isSupportedFormat(header.format)) {
     throw new AeronError(
       'INVALID_SNAPSHOT',
       `the snapshot of service '${header.service}' was written by a later version of aeron-ts (format ${header.format}, supported up to ` +

@@ -1,6 +1,6 @@
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import type { LogFormat } from '../../encoding/mod.ts';
+import type { LogRules } from '../../encoding/mod.ts';
 import { nameOfRelease, type Releases } from './releases.ts';
 import { SKIPPED_CALLS_FILE } from './skipped-calls.ts';
 import type { Timers } from './timers.ts';
@@ -14,18 +14,16 @@ import type { Timers } from './timers.ts';
  * This follows from the log and the skipped calls alone, and is part of snapshots.
  */
 
-const SUSPENSION_FORMAT = 6;
-
 interface Parts {
-  readonly format: LogFormat;
+  readonly rules: LogRules;
   readonly releases: Releases;
   readonly service: AnyService;
   readonly timers: Timers;
 }
 
 /** Suspends the handler of a run that is not applied, if it belongs to a release. Returns the error for its caller. */
-export function skipRun({ format, releases }: Parts, title: string): AeronError {
-  if (format < SUSPENSION_FORMAT || releases.active === undefined) {
+export function skipRun({ rules, releases }: Parts, title: string): AeronError {
+  if (!rules.suspension || releases.active === undefined) {
     return new AeronError('CALL_SKIPPED', `the members do not apply it, as ${SKIPPED_CALLS_FILE} says`);
   }
   releases.suspend(title);

@@ -1,13 +1,12 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { Rejection, type ValidationIssue, type Validator } from '../../definition/mod.ts';
-import { LogRules } from '../../encoding/mod.ts';
+import { type LogRules, NEWEST_LOG_RULES } from '../../encoding/mod.ts';
 
 /** The maximum number of issues in a rejection. One more says how many were left out. */
 const MAX_ISSUES = 20;
 /** The maximum number of characters in the message or the path of an issue. Both may quote the input. */
 const MAX_ISSUE_LENGTH = 250;
-const NEWEST_RULES = new LogRules();
 
 interface PlainIssue {
   readonly message: string;
@@ -18,11 +17,11 @@ interface PlainIssue {
  * Returns the input as its validator has transformed it.
  * @throws Rejection INVALID_INPUT; what a check of the validator throws; AeronError ASYNC_CALLBACK
  */
-export function validated(validator: Validator, input: unknown, rules: LogRules = NEWEST_RULES): unknown {
+export function validated(validator: Validator, input: unknown, rules: LogRules = NEWEST_LOG_RULES): unknown {
   const result = validator['~standard'].validate(input);
   if (result instanceof Promise) {
     result.catch(() => {}); // An unhandled rejection would crash the member, and again in each replay.
-    if (rules.format >= 5) {
+    if (rules.errorsOfChecks) {
       rethrowErrorOfZod(validator, input);
     }
     throw new AeronError(
@@ -32,13 +31,7 @@ export function validated(validator: Validator, input: unknown, rules: LogRules 
   }
   if (result.issues !== undefined) {
     const { issues } = result;
-    if (issues.length > MAX_ISSUES) {
-      rules.refuses('longRejections', () => `its rejection lists more than ${MAX_ISSUES} issues of the validator`);
-    }
-    throw new Rejection(
-      'INVALID_INPUT',
-      rules.enforces('longRejections') ? firstIssues(issues) : issues.map(plainIssue),
-    );
+    throw new Rejection('INVALID_INPUT', rules.boundedRejections ? firstIssues(issues) : issues.map(plainIssue));
   }
   return result.value;
 }

@@ -3,7 +3,7 @@ import { addUndoPoint, MemberDirectory, type UndoPoint } from '../../../cluster/
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { hashOfDefinition } from '../../code/definition/mod.ts';
-import { hasRule, type LogFormat, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
+import { firstFormatWith, hasNewestRules, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
 import { maxWrittenRows } from '../../state/mod.ts';
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
@@ -29,8 +29,6 @@ import { reportIn } from './migration-report.ts';
 import { TablePreparation } from './table-preparation.ts';
 import { type EarlierTrial, Trial } from './trial.ts';
 
-/** The first log format that can switch to another version of the service. */
-const SWITCH_FORMAT: LogFormat = 4;
 /** How long an attempt to deploy counts as a request for the newest format. */
 const WANTED_MS = 5000;
 /** The pause from which a migration is announced to clients. */
@@ -100,7 +98,7 @@ export class Coordinator {
   /** Whether the leader needs the digest of each member, to learn that all support the newest format. */
   needsFormats(nowMs: number): boolean {
     const { format, releases } = this.#p.upgrade.core;
-    return format < NEWEST_FORMAT && nowMs - releases.wantedMs < WANTED_MS;
+    return !hasNewestRules(format) && nowMs - releases.wantedMs < WANTED_MS;
   }
 
   /** Somebody who has edited the definition and restarted expects the edit to run. */
@@ -162,14 +160,14 @@ export class Coordinator {
 
   /** Offers the newest format when all members are ready for it. */
   chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
-    const { format, state, followed } = this.#p.upgrade.core;
-    const isOld = isLeader && format !== NEWEST_FORMAT;
+    const { format, rules, state, followed } = this.#p.upgrade.core;
+    const isOld = isLeader && !hasNewestRules(format);
     // An aeron-ts that cannot run this code leaves no downgrade to wait for.
     const isNeeded =
       isOld &&
       (this.needsFormats(nowMs) ||
-        (followed !== undefined && !hasRule(format, 'followedTables')) ||
-        (state.tables.size > 0 && !hasRule(format, 'tables')));
+        (followed !== undefined && !rules.followedTables) ||
+        (state.tables.size > 0 && !rules.tables));
     if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
       this.#offerNewestFormat(nowMs);
     }
@@ -192,9 +190,9 @@ export class Coordinator {
     if (stage === undefined || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
       return;
     }
-    const { format } = upgrade.core;
-    const isNewestKnown = (others?.knownFormat ?? NEWEST_FORMAT) >= NEWEST_FORMAT;
-    if (stage === 'agreed' && (hasRule(format, 'tables') || upgrade.isNew) && format < NEWEST_FORMAT && isNewestKnown) {
+    const { format, rules } = upgrade.core;
+    const isNewestKnown = hasNewestRules(others?.knownFormat ?? NEWEST_FORMAT);
+    if (stage === 'agreed' && (rules.tables || upgrade.isNew) && !hasNewestRules(format) && isNewestKnown) {
       // The next code may use what only the newest format can do.
       this.#offerNewestFormat(nowMs);
       return;
@@ -209,9 +207,9 @@ export class Coordinator {
     if (result === undefined || result.failure !== undefined || stage !== 'agreed') {
       return;
     }
-    if (upgrade.core.format < SWITCH_FORMAT) {
+    if (!rules.versions) {
       // A release that does not know the switch exits at this entry, instead of continuing with the old version.
-      this.#leader.messages.useFormat(nowMs, SWITCH_FORMAT);
+      this.#leader.messages.useFormat(nowMs, firstFormatWith('versions'));
     } else {
       this.#leader.messages.prepareVersion(nowMs, this.agreement.next.nextVersion);
     }
@@ -303,9 +301,8 @@ export class Coordinator {
     return Math.min(MAX_ROWS_SINCE_DRY_RUN, maxWrittenRows(this.#p.upgrade.core.state.tableLimits) / 2);
   }
 
-  /** Only a log in which no code has run gets the newest refusals too. */
   #offerNewestFormat(nowMs: number): void {
-    this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT, !this.#p.upgrade.isNew);
+    this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
   }
 
   #agreeOnImage(): void {
@@ -348,7 +345,7 @@ export class Coordinator {
       return nowMs - deploy.heardMs < UPLOAD_TIMEOUT_MS ? undefined : { kind: 'end', id, failure: INTERRUPTED };
     }
     if (
-      core.format < NEWEST_FORMAT &&
+      !hasNewestRules(core.format) &&
       deploy.operator !== undefined &&
       !deploy.dryRun &&
       isNewerBuild(deploy.chunks[0])
@@ -377,7 +374,7 @@ export class Coordinator {
         dryRun.deploy.hash === deploy?.hash &&
         dryRun.deploy.dropUnusedFields === deploy.dropUnusedFields &&
         // A dry run plans for the newest format.
-        hasRule(this.#p.upgrade.core.format, 'tablePlans');
+        this.#p.upgrade.core.rules.tablePlans;
       this.#dryRun = isSame ? undefined : dryRun;
       this.endTrial(isSame);
       this.#trial = new Trial(this.#p, this.#tables?.runner, deploy, position, isSame ? dryRun.trial : undefined);

@@ -1,5 +1,5 @@
 import type { ClientMessage } from '../machine/client-messages.ts';
-import { type Deploy, RELEASE_FORMAT, type ReleaseStep } from '../machine/releases.ts';
+import type { Deploy, ReleaseStep } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
 
 /** What a log entry of the leader's service means for `Switch`. */
@@ -14,7 +14,7 @@ export type SwitchEvent =
 /** Returns undefined for an entry that does not fit the phase: a new leader may append the entries of the last one again. */
 export function switchEventOf(
   message: ClientMessage,
-  { releases, pausedAt, format }: ServiceCore,
+  { releases, pausedAt, rules }: ServiceCore,
 ): SwitchEvent | undefined {
   if (message.kind === 'prepareVersion' && !releases.active && !releases.prepared) {
     return { kind: 'pause', version: message.version };
@@ -22,7 +22,7 @@ export function switchEventOf(
   if (message.kind === 'useVersion' && message.preparedAt === pausedAt) {
     return { kind: 'resume', version: message.version };
   }
-  if (message.kind === 'releaseStep' && format >= RELEASE_FORMAT) {
+  if (message.kind === 'releaseStep' && rules.releases) {
     const { step } = message;
     const deploy = releases.pending;
     return step.kind === 'prepare' && step.id === deploy?.id && pausedAt === 0

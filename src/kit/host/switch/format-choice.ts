@@ -1,4 +1,4 @@
-import { NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { hasNewestRules } from '../../encoding/mod.ts';
 import type { Switch } from './switch.ts';
 
 /**
@@ -27,7 +27,7 @@ export class FormatChoice {
    * so none is applied by the rules of format 1, even if the leader changes. The same holds for the first release.
    */
   whenChosen(format: number, answer: () => void): void {
-    if (!this.#upgrade.awaitsRelease && (this.#upgrade.phase !== 'new' || format === NEWEST_FORMAT)) {
+    if (!this.#upgrade.awaitsRelease && (this.#upgrade.phase !== 'new' || hasNewestRules(format))) {
       answer();
     } else {
       this.#waiting.push(answer);
@@ -54,7 +54,7 @@ export class FormatChoice {
     if (this.#upgrade.phase === 'new') {
       return true;
     }
-    if (knownFormat < NEWEST_FORMAT) {
+    if (!hasNewestRules(knownFormat)) {
       this.#knownSinceMs = undefined;
       return false;
     }

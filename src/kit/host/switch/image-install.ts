@@ -2,11 +2,11 @@ import type { AeronError } from '../../../agrona/internal.ts';
 import { ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { firstFormatWith, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import type { LeaderMessages } from '../leader/leader-messages.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { isPortable } from '../machine/handlers.ts';
-import { changeOfRules, type Deploy, RELEASE_FORMAT, type ReleaseStep } from '../machine/releases.ts';
+import { changeOfRules, type Deploy, type ReleaseStep } from '../machine/releases.ts';
 import type { HostParts } from '../parts.ts';
 import type { Image, ImageRequest } from './release-source.ts';
 
@@ -52,8 +52,8 @@ export class ImageInstall {
     const { code, core, isNew } = this.#p.upgrade;
     const { file, isRecordOnly } = this.request;
     const { pending, lastId, files } = core.releases.table;
-    if (core.format < RELEASE_FORMAT) {
-      this.#messages.useFormat(nowMs, isNew ? NEWEST_FORMAT : RELEASE_FORMAT);
+    if (!core.rules.releases) {
+      this.#messages.useFormat(nowMs, isNew ? NEWEST_FORMAT : firstFormatWith('releases'));
     } else if (file !== undefined && pending === undefined) {
       const length = !isRecordOnly && code.trustsLog && !files.has(file.hash) ? file.bytes.length : 0;
       this.#messages.releaseStep(nowMs, { kind: 'install', id: lastId + 1, hash: file.hash, length });

@@ -10,7 +10,6 @@ import { hasStateStep } from '../machine/table-conversions.ts';
 import type { ReleaseSource } from './release-source.ts';
 import { withoutUnusedFields } from './state-shape.ts';
 
-const SHARING_FORMAT = 6;
 /** A release that has passed its trial must load on a busy machine too. */
 const LOAD_MS = 120_000;
 
@@ -63,5 +62,5 @@ export class ReleaseCode {
 
 /** Whether the next code takes over the state as it is, apart from the rows of tables. */
 export function sharesState(core: ServiceCore, next: AnyService, deploy: Deploy | undefined): boolean {
-  return core.format >= SHARING_FORMAT && deploy?.isFirst === false && !hasStateStep(core.service, next);
+  return core.rules.sharedState && deploy?.isFirst === false && !hasStateStep(core.service, next);
 }

@@ -1,12 +1,11 @@
 import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
 import { guarded, guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
-import { hashOf, hasRule, type LogFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { hashOf, isSupportedFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { lengthOfTables, type Page, refuseDeclarations } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
-import { KEPT_OUTCOME_FORMAT } from '../machine/outbox.ts';
 import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease, type TablePlan } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
 import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
@@ -294,7 +293,7 @@ export class Switch {
     this.trial = undefined;
     return this.#announced(TRYING, deploy, () => {
       // A deploy adopts the newest format before its switch.
-      const canFill = hasRule(core.format, 'tablePlans') || deploy?.dryRun === true;
+      const canFill = core.rules.tablePlans || deploy?.dryRun === true;
       const planner = deploy && new TablePlanner(core, canFill, checked?.filled);
       const next = this.#migrate(deploy, planner, TRIAL_LOAD_MS);
       const failure = checkState(core, next, deploy, true, { planner });
@@ -362,13 +361,13 @@ export class Switch {
 
   /** @throws AgentTerminationError if this release does not support the format */
   useFormat(format: number, position: number, timeZone?: TimeZone, keepsStrictness = false): void {
-    if (format > NEWEST_FORMAT) {
+    if (!isSupportedFormat(format)) {
       throw new AgentTerminationError(
         `the log has format ${format} starting at position ${position}, and this version of aeron-ts supports formats up to ` +
           `${NEWEST_FORMAT}; update aeron-ts on this member`,
       );
     }
-    this.core.useFormat(format as LogFormat, timeZone, keepsStrictness);
+    this.core.useFormat(format, timeZone, keepsStrictness);
     useTimeZone(this.core.timeZone);
     if (timeZone !== undefined && this.phase === 'new') {
       // The first initial state was created in the zone of this machine. If that made no difference, it stays: `aeron what-if`
@@ -411,7 +410,7 @@ export class Switch {
     const { core: old, prepared } = this;
     const deploy = old.releases.prepared;
     this.#prepared = undefined;
-    const undoPosition = old.format >= 6 ? old.pausedAt - 1 : undefined;
+    const undoPosition = old.rules.undoPositions ? old.pausedAt - 1 : undefined;
     old.pausedAt = 0;
     if (version === 0) {
       if (deploy !== undefined) {
@@ -533,7 +532,7 @@ function takeOver(next: ServiceCore, old: ServiceCore): ServiceCore {
   for (const store of old.state.tables.values()) {
     store.release();
   }
-  if (next.format >= KEPT_OUTCOME_FORMAT) {
+  if (next.rules.keptOutcomes) {
     next.outbox.onNewCode();
   }
   return next;

@@ -1,5 +1,4 @@
 import { unguarded } from '../../../platform/guard/mod.ts';
-import { hasRule } from '../../encoding/mod.ts';
 import type { Digest } from '../machine/digest.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { type Deploy, nameOfRelease, type ReleaseStep, type TablePlan } from '../machine/releases.ts';
@@ -108,7 +107,7 @@ export class TablePreparation {
 
   /** In an earlier format, only the leader converts early. */
   get #isLogged(): boolean {
-    return hasRule(this.#p.upgrade.core.format, 'tablePlans');
+    return this.#p.upgrade.core.rules.tablePlans;
   }
 
   /** The deploy whose tables all members are to convert now. */
