@@ -1,11 +1,11 @@
-/** Copies a file over UDP: `node build/samples/file-transfer.js <source> <target> [port]`. */
+/** Copies a file over UDP: `node samples/file-transfer.ts <source> <target> [port]`. */
 import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { Aeron, MediaDriver, messages, send } from 'aeron-ts';
 
 const [sourcePath, targetPath, port = '20124'] = process.argv.slice(2);
 if (sourcePath === undefined || targetPath === undefined) {
-  console.error('usage: file-transfer.js <source> <target> [port]');
+  console.error('usage: file-transfer.ts <source> <target> [port]');
   process.exit(2);
 }
 const channel = `aeron:udp?endpoint=localhost:${port}|term-length=1m`;

@@ -1,4 +1,4 @@
-/** Measures round trips over UDP: `node build/samples/ping-pong.js [count] [port]`. */
+/** Measures round trips over UDP: `node samples/ping-pong.ts [count] [port]`. */
 import { createHistogram } from 'node:perf_hooks';
 import { Aeron, MediaDriver, messages, send } from 'aeron-ts';
 

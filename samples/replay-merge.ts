@@ -1,4 +1,4 @@
-/** A late subscriber replays a recording and joins the live stream: `node build/samples/replay-merge.js [directory] [port]`. */
+/** A late subscriber replays a recording and joins the live stream: `node samples/replay-merge.ts [directory] [port]`. */
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import { Aeron, AeronArchive, ArchivingMediaDriver, type FragmentHandler, ReplayMerge, send } from 'aeron-ts';

@@ -1,4 +1,4 @@
-/** A server that answers clients without being told their addresses: `node build/samples/response-channels.js [port]`. */
+/** A server that answers clients without being told their addresses: `node samples/response-channels.ts [port]`. */
 import { Aeron, MediaDriver, messages, type Publication, send } from 'aeron-ts';
 
 const port = Number(process.argv[2] ?? 20125);

@@ -1,4 +1,4 @@
-/** Streams messages with the non-blocking API: `node build/samples/throughput.js [count] [channel]`. */
+/** Streams messages with the non-blocking API: `node samples/throughput.ts [count] [channel]`. */
 import { setImmediate } from 'node:timers/promises';
 import { Aeron, AtomicBuffer, MediaDriver, Publication } from 'aeron-ts';
 

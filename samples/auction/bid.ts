@@ -1,8 +1,8 @@
 import { connectCluster } from 'aeron-ts';
-import { encode } from './generated/messages.js';
-import { Phase } from './generated/mod.js';
-import { members } from './members.js';
-import { decodeStatus } from './status.js';
+import { encode } from './generated/messages.ts';
+import { Phase } from './generated/mod.ts';
+import { members } from './members.ts';
+import { decodeStatus } from './status.ts';
 
 const bid = encode('Bid', { bidder: process.argv[2]!, price: Number(process.argv[3]) });
 await using client = await connectCluster({ members });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { testCluster } from 'aeron-ts/simulation';
-import * as schema from './generated/messages.js';
-import { Phase } from './generated/mod.js';
-import Auction from './service.js';
-import { decodeStatus } from './status.js';
+import * as schema from './generated/messages.ts';
+import { Phase } from './generated/mod.ts';
+import Auction from './service.ts';
+import { decodeStatus } from './status.ts';
 
 test('the highest bid wins, across a failover', async () => {
   await using cluster = await testCluster(Auction, { schema });

@@ -1,8 +1,8 @@
 import type { AtomicBuffer, ClientSession, Cluster, ClusteredService, ExclusivePublication, Image } from 'aeron-ts';
 import { ClusterRole, readSnapshot, sendReply, writeSnapshot } from 'aeron-ts';
-import { dispatch, encode } from './generated/messages.js';
-import { Phase } from './generated/mod.js';
-import { decodeStatus, type Status } from './status.js';
+import { dispatch, encode } from './generated/messages.ts';
+import { Phase } from './generated/mod.ts';
+import { decodeStatus, type Status } from './status.ts';
 
 const CLOSING_TIMER = 1n;
 const ONE_HOUR_MS = 3_600_000n;

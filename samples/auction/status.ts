@@ -1,4 +1,4 @@
-import { dispatch, type Messages } from './generated/messages.js';
+import { dispatch, type Messages } from './generated/messages.ts';
 
 export type Status = Messages['Status'];
 

@@ -1,15 +1,15 @@
 import { parseArgs } from 'node:util';
 import { AeronError, ClusterClient, MediaDriver } from 'aeron-ts';
-import { bidInAuction } from './client.js';
-import { DEFAULT_HOSTNAMES, ingressEndpoints } from './members.js';
+import { bidInAuction } from './client.ts';
+import { DEFAULT_HOSTNAMES, ingressEndpoints } from './members.ts';
 
-const USAGE = `usage: client-main.js [options] <customer id> [number of bids, 10] [longest ms between bids, 1000]
+const USAGE = `usage: client-main.ts [options] <customer id> [number of bids, 10] [longest ms between bids, 1000]
 
   --hostnames a,b,c     hosts of the members; localhost for each by default
   --port-base port      first port of member 0; 9000 by default
   --egress-host name    host of this client, as the members reach it; localhost by default`;
 
-/** `client-main.js <customer> [bids] [interval ms]`: a customer who bids in the cluster's auction. */
+/** `client-main.ts <customer> [bids] [interval ms]`: a customer who bids in the cluster's auction. */
 async function main(): Promise<number> {
   const { positionals, values } = parseArgs({
     allowPositionals: true,

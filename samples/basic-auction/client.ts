@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AtomicBuffer, type ClusterClient } from 'aeron-ts';
 import { EventCode } from 'aeron-ts/cluster';
-import { BID_LENGTH, decodeBidResult, encodeBid } from './auction-messages.js';
+import { BID_LENGTH, decodeBidResult, encodeBid } from './auction-messages.ts';
 
 /** A bid is higher than the best price by less than this, in cents. */
 const MAX_RAISE = 10;

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { ShutdownSignalBarrier } from 'aeron-ts';
-import { CLUSTER_USAGE, type ClusterOptions, parseClusterOptions } from './cluster-options.js';
-import { launchAuctionNode } from './node.js';
+import { CLUSTER_USAGE, type ClusterOptions, parseClusterOptions } from './cluster-options.ts';
+import { launchAuctionNode } from './node.ts';
 
 /** Has the nodes print the events of the cluster, without those that occur all the time. */
 const EVENTS = {
@@ -14,7 +14,7 @@ const EVENTS = {
 /** Runs one node until a signal or the cluster ends it. */
 async function runNode(nodeId: number, { hostnames, portBase, service }: ClusterOptions): Promise<number> {
   const serviceModule =
-    service === undefined ? new URL('./service-module.js', import.meta.url) : pathToFileURL(service);
+    service === undefined ? new URL('./service-module.ts', import.meta.url) : pathToFileURL(service);
   for (const [name, value] of Object.entries(EVENTS)) {
     process.env[name] ??= value;
   }

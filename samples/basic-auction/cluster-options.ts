@@ -1,14 +1,14 @@
 import { parseArgs } from 'node:util';
-import { DEFAULT_HOSTNAMES } from './members.js';
+import { DEFAULT_HOSTNAMES } from './members.ts';
 
-export const CLUSTER_USAGE = `usage: cluster-main.js [options] [0|1|2]
+export const CLUSTER_USAGE = `usage: cluster-main.ts [options] [0|1|2]
 
   All nodes, their output in logs/cluster-<node>.log and followed here, or the one of the number, whose output
   appears here. A node keeps its data in node<number>.
 
   --hostnames a,b,c     hosts of the nodes; localhost for each by default
   --port-base port      first port of node 0; 9000 by default
-  --service module.js   module with another service than the auction's`;
+  --service module.ts   module with another service than the auction's`;
 
 /** What the command line of the cluster says. */
 export interface ClusterOptions {

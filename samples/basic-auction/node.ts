@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { ClusterNode } from 'aeron-ts';
 import { nativePlatform } from 'aeron-ts/platform/native';
 import { CommonContext } from 'aeron-ts/protocol';
-import { archiveControlChannel, clusterMembers } from './members.js';
+import { archiveControlChannel, clusterMembers } from './members.ts';
 
 export interface AuctionNodeOptions {
   readonly nodeId: number;

@@ -1,4 +1,4 @@
-import { BasicAuctionClusteredService } from './service.js';
+import { BasicAuctionClusteredService } from './service.ts';
 
 /** The module that a node, or `aeron clustered-service-container`, loads into its thread to get the service. */
 export default ({ isQuiet = false } = {}) =>

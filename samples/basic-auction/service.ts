@@ -6,7 +6,7 @@ import {
   type ExclusivePublication,
   type Image,
 } from 'aeron-ts';
-import { Auction } from './auction.js';
+import { Auction } from './auction.ts';
 import {
   BID_LENGTH,
   BID_RESULT_LENGTH,
@@ -15,7 +15,7 @@ import {
   encodeBidResult,
   encodeSnapshot,
   SNAPSHOT_LENGTH,
-} from './auction-messages.js';
+} from './auction-messages.ts';
 
 /** Runs the auction on a cluster: every member reads the same bids from the log, and so has the same state. */
 export class BasicAuctionClusteredService implements ClusteredService {

@@ -1,10 +1,10 @@
-/** A day in the life of the service: `node day-main.js [directory] [address]`. It leaves the log in data/coins-0. */
+/** A day in the life of the service: `node day-main.ts [directory] [address]`. It leaves the log in data/coins-0. */
 import { connect, serve } from 'aeron-ts/kit';
-import { coins } from './coins.js';
+import { coins } from './coins.ts';
 
 const [dir = 'data', address = 'localhost:9000'] = process.argv.slice(2);
 const members = [address];
-const member = await serve(coins, { member: 0, members, dir, module: new URL('./coins.js', import.meta.url) });
+const member = await serve(coins, { member: 0, members, dir, module: new URL('./coins.ts', import.meta.url) });
 const office = await connect<typeof coins>({ members, name: 'office' });
 const shop = await connect<typeof coins>({ members, name: 'shop' });
 

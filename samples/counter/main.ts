@@ -1,10 +1,10 @@
 /**
- * A cluster of one member and a client of it, in one program: `node build/samples/counter/main.js <directory> [word ...]`.
+ * A cluster of one member and a client of it, in one program: `node samples/counter/main.ts <directory> [word ...]`.
  * Run it again with the same directory, and it continues to count.
  */
 import { join } from 'node:path';
 import { ClusterClient, ClusterNode } from 'aeron-ts';
-import { CounterService } from './counter-service.js';
+import { CounterService } from './counter-service.ts';
 
 const [directory = 'counter-data', ...words] = process.argv.slice(2);
 const portBase = Number(process.env.COUNTER_PORT_BASE ?? 9300);

@@ -4,6 +4,7 @@ WORKDIR /app
 COPY node_modules node_modules
 COPY package.json artifact.json ./
 COPY build build
+COPY src src
 COPY deploy deploy
 ENV PATH=/app/node_modules/.bin:$PATH
 USER 1000:1000

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { books, type Transfer } from './books.js';
+import { books, type Transfer } from './books.ts';
 
 const pay = (from: string, to: string, amount: bigint): Transfer => ({ from, to, amount, reference: '' });
 

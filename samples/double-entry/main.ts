@@ -1,10 +1,10 @@
-/** Books a payment on a cluster of one member, and prints the journal: `node main.js [directory] [address]`. */
+/** Books a payment on a cluster of one member, and prints the journal: `node main.ts [directory] [address]`. */
 import { connect, serve } from 'aeron-ts/kit';
-import { books } from './books.js';
+import { books } from './books.ts';
 
 const [dir = 'data', address = 'localhost:9000'] = process.argv.slice(2);
 const members = [address];
-await using _member = await serve(books, { member: 0, members, dir, module: new URL('./books.js', import.meta.url) });
+await using _member = await serve(books, { member: 0, members, dir, module: new URL('./books.ts', import.meta.url) });
 await using ledger = await connect<typeof books>({ members });
 
 await ledger.open({ account: 'bank', currency: 'EUR', isExternal: true });

@@ -1,9 +1,9 @@
-/** A member with an extension, and a client that adds to its sum: `node build/samples/extension/main.js <directory> [number]`. */
+/** A member with an extension, and a client that adds to its sum: `node samples/extension/main.ts <directory> [number]`. */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { ClusterNode } from 'aeron-ts';
 import { AeronCluster } from 'aeron-ts/cluster';
-import { encode } from './sum-extension.js';
+import { encode } from './sum-extension.ts';
 
 const [directory = 'sum-data', amount = '1'] = process.argv.slice(2);
 const portBase = Number(process.env.SUM_PORT_BASE ?? 9320);
@@ -24,7 +24,7 @@ await using node = await ClusterNode.launch({
     ingressChannel: 'aeron:udp',
     replicationChannel: 'aeron:udp?endpoint=localhost:0',
     serviceCount: 0,
-    extensionModule: new URL('./sum-extension.js', import.meta.url).href,
+    extensionModule: new URL('./sum-extension.ts', import.meta.url).href,
   },
   services: [],
 });

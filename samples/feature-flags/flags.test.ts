@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster } from 'aeron-ts/kit/testing';
-import { flagStore } from './flags.js';
-import { decide } from './reader.js';
+import { flagStore } from './flags.ts';
+import { decide } from './reader.ts';
 
 const change = (version: number, percent: number) => ({
   name: 'new',

@@ -1,12 +1,12 @@
-/** Rolls out a feature on a cluster of one member: `node main.js [directory] [address]`. */
+/** Rolls out a feature on a cluster of one member: `node main.ts [directory] [address]`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, serve } from 'aeron-ts/kit';
-import { flagStore } from './flags.js';
-import { readFlags } from './reader.js';
+import { flagStore } from './flags.ts';
+import { readFlags } from './reader.ts';
 
 const [dir = 'data', address = 'localhost:9000'] = process.argv.slice(2);
 const members = [address];
-const module = new URL('./flags.js', import.meta.url);
+const module = new URL('./flags.ts', import.meta.url);
 await using _member = await serve(flagStore, { member: 0, members, dir, module });
 await using store = await connect<typeof flagStore>({ members });
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ServiceClient } from 'aeron-ts/kit';
-import type { Flags, flagStore } from './flags.js';
+import type { Flags, flagStore } from './flags.ts';
 
 /** Loads the flags, and keeps them current until the client closes. Returns a function that decides without a call. */
 export async function readFlags(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Rejection } from 'aeron-ts/kit';
 import { mockCluster } from 'aeron-ts/kit/testing';
-import { helpDesk, type Ticket } from './help-desk.js';
+import { helpDesk, type Ticket } from './help-desk.ts';
 
 /** Has 60 old tickets of the maximum length and an open one. Each of the errors interrupts one attempt after its first row. */
 function deskWithBacklog(...errors: Error[]) {

@@ -1,6 +1,6 @@
-/** Calls gateways as a page does: `node build/samples/http/client-main.js http://localhost:8080/api`. */
+/** Calls gateways as a page does: `node samples/http/client-main.ts http://localhost:8080/api`. */
 import { httpClient, Rejection } from 'aeron-ts/kit/browser';
-import type { bank } from './bank.js';
+import type { bank } from './bank.ts';
 
 for (const url of process.argv.slice(2)) {
   const client = httpClient<typeof bank>(url);

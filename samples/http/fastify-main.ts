@@ -1,9 +1,9 @@
-/** A gateway in an application of Fastify: `node build/samples/http/fastify-main.js 8080`. */
+/** A gateway in an application of Fastify: `node samples/http/fastify-main.ts 8080`. */
 import { connect } from 'aeron-ts/kit';
 import { handler, nodeListener } from 'aeron-ts/kit/http';
 import fastify from 'fastify';
-import { bank } from './bank.js';
-import { members } from './members.js';
+import { bank } from './bank.ts';
+import { members } from './members.ts';
 
 const port = Number(process.argv[2] ?? 8080);
 

@@ -1,10 +1,10 @@
-/** A gateway and a page that uses it, with node:http: `node build/samples/http/node-main.js 8080`. */
+/** A gateway and a page that uses it, with node:http: `node samples/http/node-main.ts 8080`. */
 import { createServer } from 'node:http';
 import { connect } from 'aeron-ts/kit';
 import { handler, nodeListener } from 'aeron-ts/kit/http';
-import { bank } from './bank.js';
-import { members } from './members.js';
-import { pageFiles } from './page-files.js';
+import { bank } from './bank.ts';
+import { members } from './members.ts';
+import { pageFiles } from './page-files.ts';
 
 const port = Number(process.argv[2] ?? 8080);
 

@@ -1,8 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import type { ServiceClient } from 'aeron-ts/kit';
 import { handler, nodeListener } from 'aeron-ts/kit/http';
-import { lobby } from './lobby.js';
-import { playerOf } from './sessions.js';
+import { lobby } from './lobby.ts';
+import { playerOf } from './sessions.ts';
 
 const MAX_OF_PLAYER = 10;
 

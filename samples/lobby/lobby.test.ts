@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { lobby } from './lobby.js';
+import { lobby } from './lobby.ts';
 
 const by = (id: string) => ({ user: { id } });
 

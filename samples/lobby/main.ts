@@ -1,16 +1,16 @@
-/** Two players meet, through a gateway, on a cluster of one member: `node main.js [directory] [address]`. */
+/** Two players meet, through a gateway, on a cluster of one member: `node main.ts [directory] [address]`. */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { connect, serve } from 'aeron-ts/kit';
 import { httpClient } from 'aeron-ts/kit/browser';
-import { gatewayOf } from './gateway.js';
-import { lobby } from './lobby.js';
-import { tokenFor } from './sessions.js';
+import { gatewayOf } from './gateway.ts';
+import { lobby } from './lobby.ts';
+import { tokenFor } from './sessions.ts';
 
 const [dir = 'data', address = 'localhost:9000'] = process.argv.slice(2);
 const members = [address];
-await using _member = await serve(lobby, { member: 0, members, dir, module: new URL('./lobby.js', import.meta.url) });
+await using _member = await serve(lobby, { member: 0, members, dir, module: new URL('./lobby.ts', import.meta.url) });
 await using client = await connect<typeof lobby>({ members });
 
 const secret = randomUUID();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { locks } from './locks.js';
+import { locks } from './locks.ts';
 
 describe('The lock service', () => {
   it('gives a lock to one owner at a time, with a greater token for each', () => {

@@ -1,10 +1,10 @@
-/** Shows locks and configuration in a browser on this machine: `node build/samples/locks/page-main.js 8080`. */
+/** Shows locks and configuration in a browser on this machine: `node samples/locks/page-main.ts 8080`. */
 import { createServer } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { connect } from 'aeron-ts/kit';
-import type { locks } from './locks.js';
-import { members } from './members.js';
-import { pageFiles } from './page-files.js';
+import type { locks } from './locks.ts';
+import { members } from './members.ts';
+import { pageFiles } from './page-files.ts';
 
 const port = Number(process.argv[2] ?? 8080);
 const headers = {

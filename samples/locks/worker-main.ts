@@ -1,11 +1,11 @@
 /**
- * Counts under a lock for some seconds: `node build/samples/locks/worker-main.js ada 20`. Start several with different names, and kill one:
+ * Counts under a lock for some seconds: `node samples/locks/worker-main.ts ada 20`. Start several with different names, and kill one:
  * the others continue when its lease ends.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, Rejection } from 'aeron-ts/kit';
-import type { Lease, locks } from './locks.js';
-import { members } from './members.js';
+import type { Lease, locks } from './locks.ts';
+import { members } from './members.ts';
 
 const [owner = 'ada', seconds = '20'] = process.argv.slice(2);
 await using store = await connect<typeof locks>({ members, service: 'locks' });

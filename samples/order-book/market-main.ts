@@ -1,7 +1,7 @@
-/** Prints trades and best prices for some seconds: `node build/samples/order-book/market-main.js 20`. */
+/** Prints trades and best prices for some seconds: `node samples/order-book/market-main.ts 20`. */
 import { connect } from 'aeron-ts/kit';
-import { members } from './members.js';
-import type { orderBook, Quote } from './order-book.js';
+import { members } from './members.ts';
+import type { orderBook, Quote } from './order-book.ts';
 
 const seconds = Number(process.argv[2] ?? 20);
 await using market = await connect<typeof orderBook>({ members, service: 'order-book' });

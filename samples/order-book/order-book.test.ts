@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { orderBook, type Side, type Trade } from './order-book.js';
+import { orderBook, type Side, type Trade } from './order-book.ts';
 
 describe('The order book', () => {
   it('trades at the best price first, and at the same price with the oldest order', () => {

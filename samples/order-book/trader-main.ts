@@ -1,8 +1,8 @@
-/** Trades for some seconds: `node build/samples/order-book/trader-main.js ada 20`. Start several with different names. */
+/** Trades for some seconds: `node samples/order-book/trader-main.ts ada 20`. Start several with different names. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, Rejection } from 'aeron-ts/kit';
-import { members } from './members.js';
-import type { orderBook } from './order-book.js';
+import { members } from './members.ts';
+import type { orderBook } from './order-book.ts';
 
 const [trader = 'ada', seconds = '20'] = process.argv.slice(2);
 await using book = await connect<typeof orderBook>({ members, service: 'order-book' });

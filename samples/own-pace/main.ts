@@ -1,6 +1,6 @@
 /**
  * Three services of one member, each in a thread of its own. One of them is slow, and the others do not wait for it:
- * `node build/samples/own-pace/main.js <directory>`.
+ * `node samples/own-pace/main.ts <directory>`.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,7 +32,7 @@ await using node = await ClusterNode.launch(
       serviceCount: WORK_MS.length,
     },
     services: WORK_MS.map((workMs, serviceId) => ({
-      serviceModule: new URL('./paced-service.js', import.meta.url),
+      serviceModule: new URL('./paced-service.ts', import.meta.url),
       serviceArguments: [counts, serviceId, workMs],
       serviceId,
     })),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { Rejection } from 'aeron-ts/kit';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { scheduler } from './scheduler.js';
+import { scheduler } from './scheduler.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -57,7 +57,7 @@ function generatedFiles(): Map<string, string> {
   for (const [schema, folder, runtimeModule] of CODECS) {
     // A sample has the files that its own build generates.
     const options = folder.startsWith('samples/')
-      ? { runtimeModule }
+      ? ({ runtimeModule, importEnding: '.ts' } as const)
       : ({ runtimeModule, importEnding: '.ts', madeBy: 'npm run generate' } as const);
     const xml = readFileSync(join(ROOT, schema), 'utf8');
     for (const [name, content] of generateTypeScript(parseSchema(xml), options)) {

@@ -44,7 +44,7 @@ export class TutorialNodes {
   }
 
   start(nodeId: number): void {
-    const main = join(ROOT, 'build', 'samples', 'basic-auction', 'cluster-main.js');
+    const main = join(ROOT, 'samples', 'basic-auction', 'cluster-main.ts');
     const child = spawn(process.execPath, [main, '--port-base', String(this.portBase), String(nodeId)], {
       cwd: this.directory,
       env: { ...process.env, AERON_DIR: this.aeronDirectory, AERON_CLUSTER_LEADER_HEARTBEAT_TIMEOUT: '5s' },

@@ -157,7 +157,7 @@ export const COMMANDS: readonly Command[] = [
       definition: modulePath('the module that exports a service of aeron-ts/kit'),
     },
     summary: 'a service of a cluster member',
-    example: 'clustered-service-container --service build/service.js member0.properties',
+    example: 'clustered-service-container --service src/service.ts member0.properties',
     details: COMPONENT_DETAILS,
     run: async (line) => (await import('./components/clustered-service-container.ts')).clusteredServiceContainer(line),
   }),
@@ -494,7 +494,7 @@ export const COMMANDS: readonly Command[] = [
       credentials,
     },
     summary: 'serves the commands, queries and topics of a kit service over HTTP and WebSockets',
-    example: 'gateway a:9000,b:9000,c:9000 --service build/shop.js',
+    example: 'gateway a:9000,b:9000,c:9000 --service src/shop.ts',
     details:
       'List the members as for serve(). Without a login or access rules, anyone who can reach the gateway can make any call. See ' +
       'docs/build/http-gateway.md.',
@@ -570,7 +570,7 @@ export const COMMANDS: readonly Command[] = [
   command({
     names: ['what-if'],
     group: 'service',
-    words: '[dir] <other.js>',
+    words: '[dir] <other.ts>',
     cluster: replaysLog,
     flags: {
       ...RANGE_FLAGS,
@@ -579,7 +579,7 @@ export const COMMANDS: readonly Command[] = [
       json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
     summary: 'replays the log with another version of a service, and shows the differences',
-    example: 'what-if data/ledger-0 build/ledger-fixed.js --from yesterday',
+    example: 'what-if data/ledger-0 src/ledger-fixed.ts --from yesterday',
     details: HISTORY_DETAILS,
     exitCodes: '0: nothing would differ; 2: something would; 1: an error',
     run: async (line) => (await import('./service/what-if.ts')).whatIf(line),
@@ -594,7 +594,7 @@ export const COMMANDS: readonly Command[] = [
       schema: text('shows messages as the fields of this SBE schema', 'schema.xml'),
     },
     summary: 'replays the logs of members, and finds the first message after which the service behaves differently',
-    example: 'verify-determinism --service build/service.js node0 node1',
+    example: 'verify-determinism --service src/service.ts node0 node1',
     exitCodes: '0: the service behaves the same each time; 1: it does not, or an error',
     run: async (line) => (await import('./cluster/verify-determinism.ts')).verifyDeterminism(line),
   }),
@@ -603,7 +603,7 @@ export const COMMANDS: readonly Command[] = [
     group: 'other',
     words: '<schema.xml> <folder>',
     flags: {
-      'ts-imports': toggle("imports './x.ts', for programs that Node.js runs without a build"),
+      'ts-imports': toggle("imports './x.ts' even if the nearest tsconfig.json does not allow it"),
       rules: oneOf(SBE_RULES)(
         'what encode and dispatch refuse: 0.4, 0.5 or 0.6; by default, a service follows its cluster',
       ),

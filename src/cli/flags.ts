@@ -10,7 +10,7 @@ const typed =
 export const toggle = (description: string): Flag<boolean> => ({ description, parse: () => true });
 export const text = typed('text', (given) => given);
 export const list = typed('list', (given) => given.split(','));
-export const modulePath = typed('module.js', (given) => given);
+export const modulePath = typed('module.ts', (given) => given);
 export const address = typed('address:port', (given, name) => {
   const parsed = listenAddressOf(given);
   if (parsed === undefined) {
@@ -50,7 +50,7 @@ export const credentials = text(
 /** Returns the value of `--service` where it is required. @throws UsageError */
 export function requiredService({ service }: { readonly service?: string }): string {
   if (service === undefined) {
-    throw new UsageError('needs --service <module.js>, a module whose default export is a clustered service');
+    throw new UsageError('needs --service <module.ts>, a module whose default export is a clustered service');
   }
   return service;
 }

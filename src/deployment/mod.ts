@@ -12,6 +12,7 @@
  */
 export { nodeVersionsOfImage } from './artifact/addon-versions.ts';
 export { buildArtifact } from './artifact/build-artifact.ts';
+export { runsSource } from './artifact/node-command.ts';
 export { runBuildScript } from './artifact/package-manager.ts';
 export { KubernetesRuntime } from './kubernetes/kubernetes-runtime.ts';
 export { MachinesRuntime } from './machines/machines-runtime.ts';

@@ -8,7 +8,7 @@ import type { ServiceStandby, StandbyOptions } from './standby/open-standby.ts';
  *     await using reports = await standby(ledger, {
  *       members: ['a:9000', 'b:9000', 'c:9000'],
  *       dir: 'standby',
- *       module: new URL('./ledger.js', import.meta.url),
+ *       module: new URL('./ledger.ts', import.meta.url),
  *     });
  *     const balance = await reports.balance('ada');
  *

@@ -23,7 +23,7 @@ export interface ClusterNodeOptions {
  *       driver: { aeronDirectoryName: '/dev/shm/aeron-member-0' },
  *       archive: { archiveDir: 'member-0/archive', controlChannel, replicationChannel },
  *       consensusModule: { clusterDir: 'member-0/cluster', clusterMemberId: 0, clusterMembers, ingressChannel, ... },
- *       services: [{ serviceModule: new URL('./auction-service.js', import.meta.url) }],
+ *       services: [{ serviceModule: new URL('./auction-service.ts', import.meta.url) }],
  *     });
  *     await new ShutdownSignalBarrier().await(node);
  *

@@ -10,7 +10,7 @@ import { LaunchedNode, launchNode } from './node.ts';
  *
  *     await using node = await ClusteredMediaDriver.launch(driver, archive, consensusModule);
  *     await using container = await ClusteredServiceContainer.launch({
- *       serviceModule: new URL('./auction-service.js', import.meta.url),
+ *       serviceModule: new URL('./auction-service.ts', import.meta.url),
  *       aeronDirectoryName: node.aeronDirectoryName,
  *       clusterDir,
  *     });

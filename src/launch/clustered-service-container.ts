@@ -8,7 +8,7 @@ import { LaunchedNode, launchNode } from './node.ts';
  * Upstream: `io.aeron.cluster.service.ClusteredServiceContainer`.
  *
  *     await using container = await ClusteredServiceContainer.launch({
- *       serviceModule: new URL('./auction-service.js', import.meta.url),
+ *       serviceModule: new URL('./auction-service.ts', import.meta.url),
  *       aeronDirectoryName,
  *       clusterDir,
  *     });

@@ -11,7 +11,7 @@ import { freePort } from '../ports.ts';
 describe('the program of docs/aeron/archive.md', () => {
   it('records and replays, and finds its recordings after a restart', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'aeron-guide-'));
-    const sample = join(ROOT, 'build', 'samples', 'record-and-replay.js');
+    const sample = join(ROOT, 'samples', 'record-and-replay.ts');
     const port = String(freePort());
     const options = { timeout: 50_000, killSignal: 'SIGKILL' } as const;
     const run = async () => {

@@ -21,7 +21,9 @@ describe('docs/operate/history.md', () => {
   const place = new Place();
   after(() => place.clear());
   const cwd = temporaryDirectory(place);
-  symlinkSync(join(ROOT, 'build'), join(cwd, 'build'));
+  for (const folder of ['build', 'samples']) {
+    symlinkSync(join(ROOT, folder), join(cwd, folder));
+  }
   const run = (command: string) => {
     const script = command
       .replace(/^npx aeron/, 'node build/dist/aeron.js')
@@ -36,7 +38,7 @@ describe('docs/operate/history.md', () => {
         .replace(/^(--\w+ is) \S+Z.*/gm, '$1 INSTANT')
         .replace(ID, 'ID')
         .replace(/position \d+/g, 'position')
-        .replace(/in \/.*\/build\//g, 'in build/');
+        .replace(/in \/.*\/samples\//g, 'in samples/');
     /** The real ids of the calls, by those of the page. */
     const ids = new Map<string, string>();
     const blocks = consoleBlocks(PAGE);
@@ -86,7 +88,7 @@ describe('docs/operate/history.md', () => {
     );
     assertDocumented('a call', call);
     assert.deepEqual(printed(`history data/coins-0 --call ${call.id}`), call);
-    const same = printed('what-if data/coins-0 build/samples/coins/coins.js');
+    const same = printed('what-if data/coins-0 samples/coins/coins.ts');
     assert.deepEqual([same.callCount, same.differentCallCount, same.values], [5, 0, []]);
     assertDocumented('`what-if`', same);
     assertDocumented('a message', printed('history data/coins-0 --messages --limit 1'));
@@ -105,7 +107,7 @@ describe('docs/operate/history.md', () => {
       'history damaged',
       'history damaged --messages',
       'state damaged --at 1000',
-      'what-if damaged build/samples/coins/coins.js',
+      'what-if damaged samples/coins/coins.ts',
     ]) {
       const { status, stdout, stderr } = run(`npx aeron ${command}`);
       assert.deepEqual([status, stdout], [1, ''], command);

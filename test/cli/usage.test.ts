@@ -309,8 +309,8 @@ describe('a command line', () => {
     [/--(user|name) has no value, and would take --dry-run/, 'call a --user --dry-run', 'deploy --name --dry-run'],
     [/--dry-run is not a flag after '--'/, 'call a -- --dry-run'],
     [/type --dry-run with two hyphens/, 'call a \u2014dry-run', 'rollback \u2013dry-run'],
-    [/needs <other.js>/, 'what-if ~'],
-    [/needs --service <module.js>/, 'verify-determinism ~'],
+    [/needs <other.ts>/, 'what-if ~'],
+    [/needs --service <module.ts>/, 'verify-determinism ~'],
     [/needs <member-dir>/, 'verify-determinism --service a'],
   ] as const) {
     it(`such as '${lines[0]}' is refused with the reason`, async (context) => {

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { ROOT } from '../../scripts/run.ts';
 import { ownPorts } from '../ports.ts';
 
-const SAMPLE = join(ROOT, 'build', 'samples', 'counter', 'main.js');
+const SAMPLE = join(ROOT, 'samples', 'counter', 'main.ts');
 
 describe('the counter service of docs/aeron/clustered-services.md', () => {
   it('counts, and continues after a restart', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { ROOT, tool } from '../../scripts/run.ts';
+import { ROOT } from '../../scripts/run.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { CommonContext } from '../../src/protocol/mod.ts';
 import { Child } from '../interop/child.ts';
@@ -21,7 +21,6 @@ function installedFolder(place: Place): string {
   const bin = join(project.directory, 'node_modules', '.bin');
   mkdirSync(bin);
   symlinkSync(join(project.folder, PACKAGE.bin.aeron), join(bin, 'aeron'));
-  symlinkSync(tool('tsc'), join(bin, 'tsc'));
   return project.directory;
 }
 
@@ -54,7 +53,7 @@ describe('docs/aeron/cluster-tutorial.md', () => {
         const child = new Child(command, 'sh', ['-c', script], { NODE_TEST_CONTEXT: undefined }, folder);
         place.onClear(() => child.kill());
         // Ids and positions differ from run to run, but prices must not.
-        const expected = lines.map((line) => (command.includes('bid.js') ? new RegExp(`^${line}$`) : patternOf(line)));
+        const expected = lines.map((line) => (command.includes('bid.ts') ? new RegExp(`^${line}$`) : patternOf(line)));
         awaited.push(...expected.map((pattern) => () => child.line(pattern)));
         if (label === 'members') {
           members.set(command, child);

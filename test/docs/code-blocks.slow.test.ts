@@ -23,7 +23,7 @@ describe('The blocks of TypeScript in README.md and docs/', () => {
     }
     writeFileSync(join(folder, 'wrong.ts'), "export { defineServant } from 'aeron-ts/kit';");
     writeCodecsOfCar(join(folder, 'codecs'));
-    const compilerOptions = { module: 'nodenext', target: 'es2022', types: ['node'], strict: true, noEmit: true };
+    const compilerOptions = { module: 'nodenext', target: 'esnext', types: ['node'], strict: true, noEmit: true };
     writeFileSync(
       join(folder, 'tsconfig.json'),
       JSON.stringify({ compilerOptions: { ...compilerOptions, skipLibCheck: true, allowImportingTsExtensions: true } }),
@@ -56,7 +56,7 @@ function moduleOf({ before, code, after, folder }: CodeBlock): string {
 function writeCodecsOfCar(folder: string): void {
   mkdirSync(folder);
   const schema = parseSchema(readFileSync(join(ROOT, 'test/sbe/schemas/car.xml'), 'utf8'));
-  for (const [name, text] of generateTypeScript(schema)) {
+  for (const [name, text] of generateTypeScript(schema, { importEnding: '.ts' })) {
     writeFileSync(join(folder, name), text);
   }
 }

@@ -30,7 +30,7 @@ class Walk {
       .replace('<leader>', String(this.leader))
       .replace('<new leader>', String(this.newLeader))
       .split(' ');
-    const program = words.find((word) => word.startsWith('build/samples/') || word === 'aeron')!;
+    const program = words.find((word) => word.startsWith('samples/') || word === 'aeron')!;
     const rest = words.slice(words.indexOf(program) + 1);
     const [file, ...options] = program === 'aeron' ? [`build/${AERON_MAIN}`] : [program, '--port-base', this.#portBase];
     const environment = {

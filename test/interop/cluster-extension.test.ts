@@ -11,7 +11,7 @@ import { counterOf, Stage } from './stage.ts';
 const PATIENCE_MS = 120_000;
 const EXTENSIONS = {
   java: 'SumExtension',
-  typescript: new URL('../../samples/extension/sum-extension.js', import.meta.url).href,
+  typescript: new URL('../../../samples/extension/sum-extension.ts', import.meta.url).href,
 };
 const CALM = {
   'aeron.cluster.appointed.leader.id': 0,

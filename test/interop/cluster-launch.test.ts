@@ -6,7 +6,7 @@ import { ROOT } from '../../scripts/run.ts';
 import { JavaCluster, javaClusterClient } from './java-cluster.ts';
 import { Stage } from './stage.ts';
 
-const SERVICE = join(ROOT, 'build', 'samples', 'basic-auction', 'service-module.js');
+const SERVICE = join(ROOT, 'samples', 'basic-auction', 'service-module.ts');
 
 /** Waits until a file exists. */
 async function present(path: string): Promise<void> {

@@ -46,7 +46,7 @@ describe('aeron verify-determinism', () => {
     await answers.next();
     await member.stop();
 
-    const service = join(ROOT, 'build/samples/basic-auction/service-module.js');
+    const service = join(ROOT, 'samples/basic-auction/service-module.ts');
     const verify = stage.aeron(['verify-determinism', '--service', service, dirname(member.aeronDirectory)]);
     assert.equal(await verify.exit(), 0, verify.output);
     assert.match(

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connectCluster } from 'aeron-ts';
-import { dispatch, encode } from '../../samples/clustered-service/src/generated/messages.js';
+import { dispatch, encode } from '../../samples/clustered-service/src/generated/messages.ts';
 import { AERON_VERSIONS, classPath, sbeClassPath } from '../../scripts/java.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { PositionKeeper } from '../package/position-keeper.ts';

@@ -6,7 +6,7 @@ import { ROOT } from '../../scripts/run.ts';
 import type { Child } from './child.ts';
 import { type Language, Stage } from './stage.ts';
 
-const SAMPLES = join(ROOT, 'build', 'samples', 'basic-auction');
+const SAMPLES = join(ROOT, 'samples', 'basic-auction');
 const UPSTREAM = 'io.aeron.samples.cluster.tutorial';
 /** Upstream's nodes and clients always use these ports. */
 const PORT_BASE = 9000;
@@ -25,7 +25,7 @@ class Tutorial {
 
   node(nodeId: number, language: Language, version?: AeronVersion): Child {
     if (language === 'typescript') {
-      const words = [join(SAMPLES, 'cluster-main.js'), '--port-base', String(PORT_BASE), String(nodeId)];
+      const words = [join(SAMPLES, 'cluster-main.ts'), '--port-base', String(PORT_BASE), String(nodeId)];
       return this.#stage.node(`node ${nodeId}`, words, { AERON_DIR: this.#directory }, join(this.#directory, '..'));
     }
     const properties = {
@@ -39,7 +39,7 @@ class Tutorial {
 
   client(customerId: number, language: Language, version?: AeronVersion): Child {
     if (language === 'typescript') {
-      const words = [join(SAMPLES, 'client-main.js'), String(customerId), '3', '200'];
+      const words = [join(SAMPLES, 'client-main.ts'), String(customerId), '3', '200'];
       return this.#stage.node(`customer ${customerId}`, words, { AERON_DIR: this.#directory });
     }
     const properties = {

@@ -135,7 +135,7 @@ function launch(component: Component, place: NodePlace): Promise<Closeable> {
       );
     case 'service':
       return ClusteredServiceContainer.launch({
-        serviceModule: new URL('../../samples/basic-auction/service-module.js', import.meta.url),
+        serviceModule: new URL('../../../samples/basic-auction/service-module.ts', import.meta.url),
         serviceArguments: [{ isQuiet: true }],
         aeronDirectoryName,
         clusterDir: `${home}/cluster`,

@@ -13,7 +13,7 @@ import {
 } from '../../src/launch/mod.ts';
 import { MemberPlace } from './place.ts';
 
-const AUCTION = new URL('../../samples/basic-auction/service-module.js', import.meta.url);
+const AUCTION = new URL('../../../samples/basic-auction/service-module.ts', import.meta.url);
 const QUIET = { serviceModule: AUCTION, serviceArguments: [{ isQuiet: true }] };
 
 /** Answers each message with the number of messages so far and its text. */

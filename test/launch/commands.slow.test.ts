@@ -9,7 +9,7 @@ import { Child } from '../interop/child.ts';
 import { MemberPlace } from './place.ts';
 
 const MAIN = join(ROOT, 'build', AERON_MAIN);
-const SERVICE = join(ROOT, 'build', 'samples', 'basic-auction', 'service-module.js');
+const SERVICE = join(ROOT, 'samples', 'basic-auction', 'service-module.ts');
 
 describe('The commands that start components', () => {
   let place: MemberPlace;

@@ -1,6 +1,6 @@
 /** A service for the schema of the template, whose snapshot omits its state. The default export keeps that in the module. */
 
-import { dispatch, encode } from '../../samples/clustered-service/src/generated/messages.js';
+import { dispatch, encode } from '../../samples/clustered-service/src/generated/messages.ts';
 import { type Cluster, type ClusteredService, sendReply } from '../../src/mod.ts';
 
 export function forgetful(): ClusteredService {

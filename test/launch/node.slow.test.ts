@@ -23,7 +23,7 @@ import { Child } from '../interop/child.ts';
 import { until } from '../robustness/place.ts';
 import { MemberPlace } from './place.ts';
 
-const SERVICE = new URL('../../samples/own-pace/paced-service.js', import.meta.url);
+const SERVICE = new URL('../../../samples/own-pace/paced-service.ts', import.meta.url);
 const THREADS = ['one', 'each'] as const;
 
 describe('A launched node', () => {

@@ -69,8 +69,8 @@ it('The Next.js recipe builds without a cluster, and serves one that starts afte
   assert.deepEqual([early.status, early.headers.get('Retry-After')], [503, '1']);
   await server.line(/Cannot connect to the cluster/);
 
-  cpSync(join(ROOT, 'build/samples/http'), join(project.directory, 'bank'), { recursive: true });
-  await node('bank/member-main.js').line(/has started/);
+  cpSync(join(ROOT, 'samples/http'), join(project.directory, 'bank'), { recursive: true });
+  await node('bank/member-main.ts').line(/has started/);
   const client = httpClient<typeof bank>(url);
   assert.deepEqual(await client.deposit({ account: 'ada', amount: 5n }), { balance: 5n });
   await assert.rejects(client.withdraw({ account: 'ada', amount: 6n }), (error) =>

@@ -46,7 +46,7 @@ describe('In a container', { skip: WITHOUT_CONTAINERS }, () => {
   });
 
   it('with a read-only /dev/shm, an embedded driver works and leaves nothing', async () => {
-    assert.match(await run('ro', 'samples/hello.js'), /\/dev\/shm is read-only/);
+    assert.match(await run('ro', '../samples/hello.ts'), /\/dev\/shm is read-only/);
     assert.deepEqual(
       readdirSync(TMPDIR).filter((name) => name.startsWith('aeron')),
       [],
@@ -56,7 +56,7 @@ describe('In a container', { skip: WITHOUT_CONTAINERS }, () => {
   it('with room in /dev/shm, an embedded driver needs no access to the temporary directory', async () => {
     chmodSync(TMPDIR, 0);
     place.onClear(() => chmodSync(TMPDIR, 0o700));
-    assert.match(await run('size=1g', 'samples/hello.js'), /^hello$/m);
+    assert.match(await run('size=1g', '../samples/hello.ts'), /^hello$/m);
   });
 
   it('tools find the default driver in the temporary directory, whatever their own /dev/shm is', async () => {

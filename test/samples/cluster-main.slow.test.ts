@@ -12,7 +12,7 @@ import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 
-const MAIN = join(ROOT, 'build', 'samples', 'basic-auction', 'cluster-main.js');
+const MAIN = join(ROOT, 'samples', 'basic-auction', 'cluster-main.ts');
 
 describe('the sample basic-auction-cluster', () => {
   const home = mkdtempSync(join(tmpdir(), 'aeron-cluster-main-'));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -28,16 +28,12 @@ describe('The probe of samples/deploy', () => {
       await Promise.allSettled(members.map((member) => (member.ended ? undefined : member.kill('SIGTERM', LONG_MS))));
       for (const pod of pods) rmSync(pod, { recursive: true, force: true });
     });
-    const built = (file: string) => readFileSync(join(ROOT, 'build/samples/ledger/src', file), 'utf8');
     const { release } = await buildRelease(join(ROOT, 'samples/ledger/src/ledger.ts'));
-    using image = new SourceProject({
-      'server.js': built('server.js'),
-      'stop-with-npm.js': built('stop-with-npm.js'),
-      'members.js': built('members.js'),
-    });
-    writeFileSync(image.pathOf('ledger.release'), release.bytes);
+    using image = new SourceProject({ 'build/ledger.release': '' });
+    cpSync(join(ROOT, 'samples/ledger/src'), image.pathOf('src'), { recursive: true });
+    writeFileSync(image.pathOf('build/ledger.release'), release.bytes);
     const start = async (number: number) => {
-      const words = [image.pathOf('server.js'), String(number)];
+      const words = [image.pathOf('src/server.ts'), String(number)];
       members.push(
         new Child(
           `member ${number}`,

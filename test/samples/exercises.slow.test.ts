@@ -8,7 +8,7 @@ import { Child } from '../interop/child.ts';
 import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { ownPorts } from '../ports.ts';
 
-const SAMPLES = join(ROOT, 'build', 'samples', 'basic-auction');
+const SAMPLES = join(ROOT, 'samples', 'basic-auction');
 const PORT_BASE = ownPorts();
 /** The samples' group, on a port of this test alone. */
 const EGRESS = `aeron:udp?endpoint=224.20.30.39:${PORT_BASE + 100}|interface=localhost`;
@@ -25,8 +25,8 @@ describe('In the exercises of the tutorial,', () => {
     return child;
   };
   before(async () => {
-    const service = join(SAMPLES, 'exercises', 'query-service.js');
-    const node = start('cluster-main.js', '--service', service, '0');
+    const service = join(SAMPLES, 'exercises', 'query-service.ts');
+    const node = start('cluster-main.ts', '--service', service, '0');
     await node.line(/oldState=LEADER_READY newState=CLOSED/, LONG_MS);
   });
   after(async () => {
@@ -37,7 +37,7 @@ describe('In the exercises of the tutorial,', () => {
   });
 
   it('two customers bid against each other', async () => {
-    const customers = start('exercises/competing-customers.js', '--bids', '2', '--interval-ms', '200', '10', '11');
+    const customers = start('exercises/competing-customers.ts', '--bids', '2', '--interval-ms', '200', '10', '11');
     for (const id of [10, 11]) {
       await customers.line(new RegExp(`^customer ${id}: Sent\\(1, ${id}, \\d+\\) bidsRemaining=0$`), LONG_MS);
       await customers.line(
@@ -51,7 +51,7 @@ describe('In the exercises of the tutorial,', () => {
   it('a query returns the best price, and does not count as a bid', async () => {
     const answers: string[] = [];
     for (let i = 0; i < 2; i++) {
-      const query = start('exercises/query-client.js');
+      const query = start('exercises/query-client.ts');
       answers.push(await query.line(/^best price \d+ of customer 1[01]$/, LONG_MS));
       assert.equal(await query.exit(LONG_MS), 0);
     }
@@ -60,10 +60,10 @@ describe('In the exercises of the tutorial,', () => {
 
   it('customers see the prices of others on a shared egress', async () => {
     const words = ['--egress', EGRESS, '--bids', '1000', '--interval-ms', '300'];
-    const customers = ['20', '21'].map((id) => start('exercises/shared-prices.js', ...words, id));
+    const customers = ['20', '21'].map((id) => start('exercises/shared-prices.ts', ...words, id));
     const [first] = customers;
     await first!.line(/^of another: best price \d+ of customer 21$/, LONG_MS);
-    customers.push(start('exercises/shared-prices.js', ...words, '22'));
+    customers.push(start('exercises/shared-prices.ts', ...words, '22'));
     for (const customer of customers) {
       await customer.line(/^mine: best price \d+ of customer \d+$/, LONG_MS);
       await customer.line(/^of another: best price \d+ of customer \d+$/, LONG_MS);

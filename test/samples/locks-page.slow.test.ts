@@ -15,7 +15,7 @@ describe('The page of the lock service', () => {
   const directory = mkdtempSync(join(tmpdir(), 'aeron-locks-'));
   const children: Child[] = [];
   const start = (program: string, ...words: string[]): Child => {
-    const file = join(ROOT, 'build', 'samples', 'locks', program);
+    const file = join(ROOT, 'samples', 'locks', program);
     const child = new Child(
       program,
       process.execPath,
@@ -27,8 +27,8 @@ describe('The page of the lock service', () => {
     return child;
   };
   before(async () => {
-    await start('member-main.js').line(/^member 0 has started$/);
-    await start('page-main.js', String(PORT)).line(/^open http:/);
+    await start('member-main.ts').line(/^member 0 has started$/);
+    await start('page-main.ts', String(PORT)).line(/^open http:/);
   });
   after(async () => {
     await Promise.all(children.reverse().map((child) => child.ended || child.kill('SIGTERM')));
@@ -38,7 +38,7 @@ describe('The page of the lock service', () => {
   it('shows who holds a lock, and the data that is written under it', async () => {
     const page = new Page(await text(await request('/page.js')));
     const changes = await request('/changes');
-    const worker = start('worker-main.js', 'ada', '1');
+    const worker = start('worker-main.ts', 'ada', '1');
     const seen = new Set<string>();
     let events = '';
     let isFreed = false;

@@ -11,7 +11,7 @@ const directory = mkdtempSync(join(MEMORY_DIRECTORY, 'aeron-own-pace-'));
 after(() => rmSync(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 }));
 
 it('A slow service does not delay the others of its node when each has a thread of its own', async () => {
-  const main = join(ROOT, 'build', 'samples', 'own-pace', 'main.js');
+  const main = join(ROOT, 'samples', 'own-pace', 'main.ts');
   const sample = new Child('own-pace', process.execPath, [main, directory], { OWN_PACE_PORT_BASE: String(ownPorts()) });
   assert.equal(await sample.exit(), 0, sample.output);
   const [first, last] = [...sample.output.matchAll(/^service 0.*: (\d+), service 1.*: (\d+), service 2.*: (\d+)$/gm)];

@@ -73,7 +73,7 @@ describe('The shop', { skip: WITHOUT_POSTGRES }, () => {
       DATABASE_URL: postgres.url,
     };
     const start = async (program: string, id = 0) => {
-      const child = new Child(program, process.execPath, [`build/${program}.js`, `${id}`], variables, project);
+      const child = new Child(program, process.execPath, [`src/${program}.ts`, `${id}`], variables, project);
       place.onClear(() => child.ended || child.kill());
       await child.line(/has started: process|^open http/, PATIENCE_MS);
       return child;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
@@ -29,15 +29,22 @@ describe('aeron sbe in another project', () => {
   };
 
   it('generates code that compiles with nodenext and for bundlers, with the strictest options', () => {
+    writeFileSync(join(project.folder, 'tsconfig.json'), '{\n  // "allowImportingTsExtensions": true\n}');
     assert.equal(aeronSbe(CAR, 'car').stdout, '4 files written to car\n');
     assert.deepEqual(project.compile(STRICTEST), new Map());
     assert.deepEqual(project.compile({ ...STRICTEST, module: 'esnext', moduleResolution: 'bundler' }), new Map());
   });
 
-  it('generates code that Node.js runs without a build, if requested', () => {
-    assert.equal(aeronSbe('--ts-imports', CAR, 'car').status, 0);
-    assert.match(readFileSync(join(project.folder, 'car/mod.ts'), 'utf8'), /from '\.\/car\.ts'/);
+  it('generates code that Node.js runs directly, unless tsconfig.json refuses that and no flag asks for it', () => {
+    const runs = (...flags: string[]) => {
+      assert.equal(aeronSbe(...flags, CAR, 'car').status, 0);
+      return spawnSync(process.execPath, ['car/messages.ts'], { cwd: project.folder }).status === 0;
+    };
+    assert.deepEqual([runs(), runs('--ts-imports')], [false, true]);
     assert.deepEqual(project.compile({ ...STRICTEST, allowImportingTsExtensions: true, noEmit: true }), new Map());
+    assert(runs());
+    rmSync(join(project.folder, 'tsconfig.json'));
+    assert(runs());
   });
 
   it('reads a schema in the encoding that it declares, or in which an editor has saved it', () => {

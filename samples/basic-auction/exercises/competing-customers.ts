@@ -1,13 +1,13 @@
 import { parseArgs } from 'node:util';
 import { ClusterClient, MediaDriver } from 'aeron-ts';
-import { bidInAuction } from '../client.js';
-import { DEFAULT_HOSTNAMES, ingressEndpoints } from '../members.js';
+import { bidInAuction } from '../client.ts';
+import { DEFAULT_HOSTNAMES, ingressEndpoints } from '../members.ts';
 
 /*
  * The first exercise: several customers bid in one auction. They share a media driver, and each has its own session.
  * Every line of the output names its customer.
  *
- *     node build/samples/basic-auction/exercises/competing-customers.js 10 11 12
+ *     node samples/basic-auction/exercises/competing-customers.ts 10 11 12
  */
 const { positionals, values } = parseArgs({
   allowPositionals: true,

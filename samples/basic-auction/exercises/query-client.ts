@@ -1,13 +1,13 @@
 import { parseArgs } from 'node:util';
 import { AtomicBuffer, ClusterClient, MediaDriver } from 'aeron-ts';
-import { decodeBidResult } from '../auction-messages.js';
-import { DEFAULT_HOSTNAMES, ingressEndpoints } from '../members.js';
-import { QUERY_LENGTH } from './query-service.js';
+import { decodeBidResult } from '../auction-messages.ts';
+import { DEFAULT_HOSTNAMES, ingressEndpoints } from '../members.ts';
+import { QUERY_LENGTH } from './query-service.ts';
 
 /*
  * Asks a cluster with the query service of the third exercise how the auction stands.
  *
- *     node build/samples/basic-auction/exercises/query-client.js
+ *     node samples/basic-auction/exercises/query-client.ts
  */
 const ANSWER_MS = 10_000;
 const { values } = parseArgs({

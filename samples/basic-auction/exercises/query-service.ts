@@ -1,5 +1,5 @@
 import type { AtomicBuffer, ClientSession } from 'aeron-ts';
-import { BasicAuctionClusteredService } from '../service.js';
+import { BasicAuctionClusteredService } from '../service.ts';
 
 /** Length of a query: a correlation id, and nothing else. Bids are longer. */
 export const QUERY_LENGTH = 8;
@@ -26,5 +26,5 @@ class QueryingAuctionService extends BasicAuctionClusteredService {
   }
 }
 
-/** `cluster-main.js --service build/samples/basic-auction/exercises/query-service.js` */
+/** `cluster-main.ts --service samples/basic-auction/exercises/query-service.ts` */
 export default () => new QueryingAuctionService((line) => console.log(line));

@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Aeron, AtomicBuffer, ClusterClient, FragmentAssembler, MediaDriver } from 'aeron-ts';
 import { MessageHeaderDecoder, SessionMessageHeaderDecoder } from 'aeron-ts/cluster/codecs';
-import { BID_LENGTH, type BidResult, decodeBidResult, encodeBid } from '../auction-messages.js';
-import { DEFAULT_HOSTNAMES, ingressEndpoints } from '../members.js';
+import { BID_LENGTH, type BidResult, decodeBidResult, encodeBid } from '../auction-messages.ts';
+import { DEFAULT_HOSTNAMES, ingressEndpoints } from '../members.ts';
 
 /*
  * The second exercise: all customers share one egress, on a multicast address, so that each sees the answers to the
  * others. A session reads its own messages and ignores the rest. A second subscription reads all of them.
  *
- *     node build/samples/basic-auction/exercises/shared-prices.js 10      in several terminals, with other numbers
+ *     node samples/basic-auction/exercises/shared-prices.ts 10      in several terminals, with other numbers
  */
 const { positionals, values } = parseArgs({
   allowPositionals: true,

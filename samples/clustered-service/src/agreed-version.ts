@@ -1,7 +1,7 @@
 import type { AtomicBuffer, Cluster } from 'aeron-ts';
 import { AgentTerminationError } from 'aeron-ts/agrona';
-import { encode } from './generated/messages.js';
-import { MessageHeaderDecoder, TradeDecoder } from './generated/mod.js';
+import { encode } from './generated/messages.ts';
+import { MessageHeaderDecoder, TradeDecoder } from './generated/mod.ts';
 
 /**
  * Decides which schema versions the cluster accepts. If each member went by its own code, an upgraded one would apply a request

@@ -1,9 +1,9 @@
-/** Trades for some seconds, or until Ctrl-C, and counts the result: `node build/client.js 20`. */
+/** Trades for some seconds, or until Ctrl-C, and counts the result: `node src/client.ts 20`. */
 import { ShutdownSignalBarrier } from 'aeron-ts';
-import { Side } from './generated/messages.js';
-import { PositionsClient } from './positions-client.js';
-import { flags, keyOf, members, positionals } from './settings.js';
-import { stopWithNpm } from './stop-with-npm.js';
+import { Side } from './generated/messages.ts';
+import { PositionsClient } from './positions-client.ts';
+import { flags, keyOf, members, positionals } from './settings.ts';
+import { stopWithNpm } from './stop-with-npm.ts';
 
 stopWithNpm();
 

@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import { ClusteredServiceContainer, ShutdownSignalBarrier } from 'aeron-ts';
 import { nativePlatform } from 'aeron-ts/platform/native';
 import { CommonContext } from 'aeron-ts/protocol';
-import { dir, members } from './settings.js';
+import { dir, members } from './settings.ts';
 
 const VERSION = '1.47.4';
 const JAR = process.env['AERON_JAR'] || `lib/aeron-all-${VERSION}.jar`;

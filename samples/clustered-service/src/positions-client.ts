@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type ClusterClient, connectCluster } from 'aeron-ts';
-import { dispatch, encode, type Messages } from './generated/messages.js';
+import { dispatch, encode, type Messages } from './generated/messages.ts';
 
 const RESEND_MS = 1000;
 /** Must be far below the time for which the service remembers a trade. */

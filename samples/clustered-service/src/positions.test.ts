@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { AeronError } from 'aeron-ts';
 import { MessageHeaderEncoder, sbeBuffer } from 'aeron-ts/sbe';
 import { simulate, type TestClient, testCluster } from 'aeron-ts/simulation';
-import { dispatch, encode, Side } from './generated/messages.js';
-import { TradeDecoder } from './generated/mod.js';
-import Positions, { POSITION_LIMIT, REMEMBER_MS } from './positions.js';
+import { dispatch, encode, Side } from './generated/messages.ts';
+import { TradeDecoder } from './generated/mod.ts';
+import Positions, { POSITION_LIMIT, REMEMBER_MS } from './positions.ts';
 
 const buy = (requestId: bigint, quantity: bigint, clientId = 1n, symbol = 'ACME'): Uint8Array =>
   encode('Trade', { clientId, requestId, symbol, quantity, side: Side.BUY });

@@ -9,9 +9,9 @@ import {
   sendReply,
   writeSnapshot,
 } from 'aeron-ts';
-import { AgreedVersion } from './agreed-version.js';
-import { dispatch, encode, type Messages, Side } from './generated/messages.js';
-import { TradeDecoder } from './generated/mod.js';
+import { AgreedVersion } from './agreed-version.ts';
+import { dispatch, encode, type Messages, Side } from './generated/messages.ts';
+import { TradeDecoder } from './generated/mod.ts';
 
 export const POSITION_LIMIT = 1_000_000_000n;
 /** For at least this long after a trade, its client may safely resend it. */

@@ -1,13 +1,13 @@
-/** A member of the cluster: `node build/server.js 0` is the first one of settings.ts. */
+/** A member of the cluster: `node src/server.ts 0` is the first one of settings.ts. */
 import { serveMember } from 'aeron-ts';
-import { serveOnJava } from './java-member.js';
-import { dir, flags, keyOf, members, positionals } from './settings.js';
-import { stopWithNpm } from './stop-with-npm.js';
+import { serveOnJava } from './java-member.ts';
+import { dir, flags, keyOf, members, positionals } from './settings.ts';
+import { stopWithNpm } from './stop-with-npm.ts';
 
 stopWithNpm();
 
 const id = Number(positionals[0] ?? 0);
-const service = new URL('./positions.js', import.meta.url);
+const service = new URL('./positions.ts', import.meta.url);
 if (flags.java) {
   await serveOnJava(id, service);
 } else {

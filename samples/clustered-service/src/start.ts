@@ -1,14 +1,14 @@
-/** Starts all members on this machine, each in a process of its own. Where each has its own machine, run server.js there. */
+/** Starts all members on this machine, each in a process of its own. Where each has its own machine, run server.ts there. */
 import { fork } from 'node:child_process';
 import { isatty } from 'node:tty';
-import { requireJava } from './java-member.js';
-import { flags, members } from './settings.js';
-import { stopWithNpm } from './stop-with-npm.js';
+import { requireJava } from './java-member.ts';
+import { flags, members } from './settings.ts';
+import { stopWithNpm } from './stop-with-npm.ts';
 
 stopWithNpm();
 
 if (flags.java) requireJava();
-const server = new URL('./server.js', import.meta.url);
+const server = new URL('./server.ts', import.meta.url);
 const processes = members.map((_, id) => fork(server, [String(id), ...process.argv.slice(2)]));
 for (const each of processes) {
   each.on('exit', (code) => {

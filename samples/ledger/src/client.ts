@@ -1,7 +1,7 @@
-/** Transfers money for some seconds, and counts it: `node build/client.js 20`. */
+/** Transfers money for some seconds, and counts it: `node src/client.ts 20`. */
 import { connect } from 'aeron-ts/kit';
-import type { ledger } from './ledger.js';
-import { keyOf, members } from './members.js';
+import type { ledger } from './ledger.ts';
+import { keyOf, members } from './members.ts';
 
 const seconds = Number(process.argv[2] ?? 20);
 await using bank = await connect<typeof ledger>({ members, service: 'ledger', credentials: keyOf('client') });

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { ledger } from './ledger.js';
+import { ledger } from './ledger.ts';
+
+process.env['TZ'] = 'UTC'; // A release runs in UTC.
 
 describe('The ledger', () => {
   it('moves money from one account to the other, and says so', () => {

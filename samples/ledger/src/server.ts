@@ -1,12 +1,12 @@
-/** A member of the cluster: `node build/server.js 0` is the first one of members.ts. */
+/** A member of the cluster: `node src/server.ts 0` is the first one of members.ts. */
 import { serve } from 'aeron-ts/kit';
-import { keyOf, members } from './members.js';
-import { stopWithNpm } from './stop-with-npm.js';
+import { keyOf, members } from './members.ts';
+import { stopWithNpm } from './stop-with-npm.ts';
 
 stopWithNpm();
 
 const number = Number(process.argv[2] ?? 0);
-const release = new URL('./ledger.release', import.meta.url); // written by `npm run build`
+const release = new URL('../build/ledger.release', import.meta.url); // written by `npm run build`
 const member = await serve(release, { member: number, members, dir: 'data', credentials: keyOf('member') });
 console.log(`member ${number} has started: process ${process.pid}`);
 await member.closed;

@@ -1,17 +1,17 @@
 /**
  * Starts members on this machine, each in a process of its own: all of members.ts, or the first ones, as in
- * `node build/start.js 1`. Where each has its own machine, run server.js there.
+ * `node src/start.ts 1`. Where each has its own machine, run server.ts there.
  */
 import { fork } from 'node:child_process';
 import { isatty } from 'node:tty';
-import { members } from './members.js';
-import { stopWithNpm } from './stop-with-npm.js';
+import { members } from './members.ts';
+import { stopWithNpm } from './stop-with-npm.ts';
 
 stopWithNpm();
 
 const started = members.slice(0, Number(process.argv[2] ?? members.length));
 const processes = started.map((_, member) =>
-  fork(new URL('./server.js', import.meta.url), [String(member)], { env: { ...process.env, MEMBERS: started.join() } }),
+  fork(new URL('./server.ts', import.meta.url), [String(member)], { env: { ...process.env, MEMBERS: started.join() } }),
 );
 for (const each of processes) {
   each.on('exit', (code) => {

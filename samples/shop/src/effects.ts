@@ -1,6 +1,6 @@
 import { type EffectsOf, Rejection } from 'aeron-ts/kit';
 import { z } from 'zod';
-import type { shop } from './shop.js';
+import type { shop } from './shop.ts';
 
 const {
   AERON_DEV_URL = 'http://127.0.0.1:8080',

@@ -1,7 +1,7 @@
 /** Login and the stand-in provider. Anybody can log in under any name: check a password or a token in `logIn` before you go live. */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
-import { Provider } from './provider.js';
+import { Provider } from './provider.ts';
 
 const SESSION_SECONDS = 8 * 3600;
 const MAX_BODY_LENGTH = 1024;

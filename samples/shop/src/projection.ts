@@ -1,8 +1,8 @@
-/** Keeps the orders in Postgres, for reports: `DATABASE_URL=postgres://localhost/shop node build/projection.js`. */
+/** Keeps the orders in Postgres, for reports: `DATABASE_URL=postgres://localhost/shop node src/projection.ts`. */
 import { connect, postgresStore, project } from 'aeron-ts/kit';
 import pg from 'pg';
-import { keyOf, members } from './members.js';
-import type { shop } from './shop.js';
+import { keyOf, members } from './members.ts';
+import type { shop } from './shop.ts';
 
 const pool = new pg.Pool({ connectionString: process.env['DATABASE_URL'] });
 const client = await connect<typeof shop>({ members, service: 'shop', credentials: keyOf('client') });

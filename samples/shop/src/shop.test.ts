@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type EffectsOf, Rejection } from 'aeron-ts/kit';
 import { mockCluster, simulate } from 'aeron-ts/kit/testing';
-import { shop } from './shop.js';
+import { shop } from './shop.ts';
+
+process.env['TZ'] = 'UTC'; // A release runs in UTC.
 
 const ada = { user: { id: 'ada' } };
 const bob = { user: { id: 'bob' } };

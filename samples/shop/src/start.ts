@@ -2,8 +2,8 @@
 import { execSync, fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { keyOf, members } from './members.js';
-import { stopWithNpm } from './stop-with-npm.js';
+import { keyOf, members } from './members.ts';
+import { stopWithNpm } from './stop-with-npm.ts';
 
 stopWithNpm();
 
@@ -14,7 +14,7 @@ for (const role of ['gateway', 'worker']) {
 
 const env = { GATEWAY_URL: `http://127.0.0.1:${process.env['PORT'] ?? 8080}`, ...process.env };
 const start = (program: string, ...words: string[]) => fork(new URL(program, import.meta.url), words, { env });
-const processes = [...members.map((_, id) => start('server.js', `${id}`)), start('web-server.js'), start('worker.js')];
+const processes = [...members.map((_, id) => start('server.ts', `${id}`)), start('web-server.ts'), start('worker.ts')];
 for (const each of processes) {
   each.on('exit', (code) => {
     if (code) process.exitCode = code;

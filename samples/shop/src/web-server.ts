@@ -1,11 +1,11 @@
-/** Serves the page, the login and the calls without `aeron dev`: `node build/web-server.js`. Put a proxy with TLS in front. */
+/** Serves the page, the login and the calls without `aeron dev`: `node src/web-server.ts`. Put a proxy with TLS in front. */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'aeron-ts/kit';
 import { acceptSockets, handler, nodeListener } from 'aeron-ts/kit/http';
-import { authenticate, routes } from './gateway.js';
-import { keyOf, members } from './members.js';
-import { shop } from './shop.js';
+import { authenticate, routes } from './gateway.ts';
+import { keyOf, members } from './members.ts';
+import { shop } from './shop.ts';
 
 const { HOST = '127.0.0.1', PORT = '8080', ORIGIN } = process.env;
 const files = new Map([
@@ -37,6 +37,6 @@ server.close();
 server.closeAllConnections();
 
 function file(name: string, type: string): () => Response {
-  const text = readFileSync(new URL(`./public/${name}`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL(`../build/public/${name}`, import.meta.url), 'utf8');
   return () => new Response(text, { headers: { 'Content-Type': `${type}; charset=utf-8` } });
 }

@@ -1,7 +1,7 @@
-/** Performs the effects: `node build/worker.js`. Run two or more, so that payments continue when one fails. */
+/** Performs the effects: `node src/worker.ts`. Run two or more, so that payments continue when one fails. */
 import { runEffects } from 'aeron-ts/kit';
-import { effects } from './effects.js';
-import { keyOf, members } from './members.js';
+import { effects } from './effects.ts';
+import { keyOf, members } from './members.ts';
 
 const worker = await runEffects({ members, service: 'shop', credentials: keyOf('worker'), effects });
 console.log(`the worker has started: process ${process.pid}`);

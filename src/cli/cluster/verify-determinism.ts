@@ -28,7 +28,7 @@ type Names = readonly [string, string];
 type Messages = readonly Uint8Array[];
 
 /**
- * `aeron verify-determinism --service module.js [-Dname=value ...] <member-dir> ...`: replays the log of a member to the service,
+ * `aeron verify-determinism --service module.ts [-Dname=value ...] <member-dir> ...`: replays the log of a member to the service,
  * and compares it with itself, with other members, and with the recorded snapshots and replies. It also says what it could not compare.
  */
 export async function verifyDeterminism(

@@ -7,8 +7,8 @@ import { readProperties } from '../read-properties.ts';
 import { runNode } from './run-node.ts';
 
 /**
- * `aeron clustered-service-container --service module.js [-Dname=value ...] [properties file ...]`: a container with the service
- * that the module exports, until a signal or the cluster ends it. `--definition module.js` is for a service of aeron-ts/kit.
+ * `aeron clustered-service-container --service module.ts [-Dname=value ...] [properties file ...]`: a container with the service
+ * that the module exports, until a signal or the cluster ends it. `--definition module.ts` is for a service of aeron-ts/kit.
  */
 export async function clusteredServiceContainer(
   line: CommandLine<{ service: string; definition: string }>,

@@ -86,7 +86,7 @@ export function planOf(project: string, declared: unknown, target: string, setti
   const processes = Object.entries(declared ?? {}).map(([name, entry]) => processOf(name, entry));
   const member = processes.find(({ name }) => name === 'member');
   if (member === undefined) {
-    throw new UsageError('aeron.processes in package.json needs "member": { "command": "node build/server.js" }');
+    throw new UsageError('aeron.processes in package.json needs "member": { "command": "node src/server.ts" }');
   }
   if (backup !== undefined) {
     const command = `aeron backup $MEMBERS --to ${backup} --follow --keep 30d --metrics 0.0.0.0:${BACKUP_PORT}`;
@@ -163,7 +163,7 @@ function processOf(name: string, entry: unknown): Process {
   const { command, role = 'client', ready, secrets = [], ...others } = Object(entry) as Record<string, unknown>;
   if (typeof command !== 'string' || !PLAIN.test(command.replace(VARIABLE, 'x').replaceAll(' ', ''))) {
     throw refusal(
-      'needs a "command" such as "node build/worker.js", with no shell syntax but $MEMBERS, $HOST, $PORT and $ORIGIN',
+      'needs a "command" such as "node src/worker.ts", with no shell syntax but $MEMBERS, $HOST, $PORT and $ORIGIN',
     );
   }
   const [unknown] = Object.keys(others);

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { printable } from '../../agrona/internal.ts';
+import { runsSource } from '../../deployment/mod.ts';
 import { UsageError } from '../arguments.ts';
 import { composeFile } from './compose.ts';
 import { type Files, isEdited, outOfDate, readFiles, update } from './generated-files.ts';
@@ -110,9 +111,11 @@ function logLimitWarning({ target }: Plan, path: string): string {
 function filesOf(root: string, plan: Plan, present: Files): Files {
   const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
   const samples = readFiles(join(home, 'samples', 'deploy'));
+  const hasSource = runsSource(plan.processes.flatMap(({ command }) => command.split(' ')));
+  const dockerfile = hasSource ? samples['Dockerfile']! : samples['Dockerfile']!.replace('COPY src src\n', '');
   return {
     ...samples,
-    Dockerfile: dockerfileOf(samples['Dockerfile']!, present),
+    Dockerfile: dockerfileOf(dockerfile, present),
     up: scriptOf(root, plan, 'up'),
     restore: scriptOf(root, plan, 'restore-cluster'),
     // Many projects ignore lib/, and a shell cannot read CRLF.

@@ -14,12 +14,12 @@ import {
 } from '../output/history-output.ts';
 import { ProgressBar } from '../output/progress-bar.ts';
 
-/** `aeron what-if <dir> <other.js>`: prints the calls and values that would differ with another version of the service. */
+/** `aeron what-if <dir> <other.ts>`: prints the calls and values that would differ with another version of the service. */
 export async function whatIf(line: HistoryLine): Promise<number> {
   const source = sourceOf(line, 2);
   const [, other] = line.words;
   if (other === undefined) {
-    throw new UsageError('needs <other.js>, the module with the version of the service that is to be tried');
+    throw new UsageError('needs <other.ts>, the module with the version of the service that is to be tried');
   }
   const options = { from: line.flags.from, to: line.flags.to, other, limit: line.flags.limit };
   announceCode(source);

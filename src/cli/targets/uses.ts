@@ -54,7 +54,7 @@ export const queriesState: ClusterUseOf = (line) => {
   return readsState(isStatement ? { ...line, words: [] } : line);
 };
 
-/** `[dir] <other.js>`. */
+/** `[dir] <other.ts>`. */
 export const replaysLog: ClusterUseOf = ({ words, flags }) =>
   words.length < 2 && (flags['target'] !== undefined || /\.\w+$/.test(words[0] ?? ''))
     ? { takes: 'directory' }

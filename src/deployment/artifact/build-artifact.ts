@@ -11,6 +11,8 @@ import type { ArtifactOptions } from './options.ts';
 import { findProductionPackages } from './production-packages.ts';
 import { selectFiles } from './selection.ts';
 
+const PLACEHOLDER = 'build/.empty';
+
 export interface Artifact {
   /** The path of a .tar.gz, which is also the context of the image. */
   readonly archive: string;
@@ -44,6 +46,12 @@ async function build(options: ArtifactOptions): Promise<Artifact> {
   const manifest = join(folder, MANIFEST);
   writeFileSync(manifest, `${JSON.stringify(await checkProcesses(folder, contents, options))}\n`);
   shipped.set(MANIFEST, { file: manifest });
+  // The Dockerfile copies build/, which a project that runs its source may not have.
+  if (!shipped.keys().some((path) => path.startsWith('build/'))) {
+    mkdirSync(join(folder, 'build'), { recursive: true });
+    writeFileSync(join(folder, PLACEHOLDER), '');
+    shipped.set(PLACEHOLDER, { file: PLACEHOLDER });
+  }
   // The copies that were checked are shipped, even if a compiler has changed build/ since.
   for (const [path, entry] of shipped) {
     shipped.set(path, 'file' in entry ? { ...entry, file: join(folder, path) } : entry);

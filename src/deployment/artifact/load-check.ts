@@ -54,7 +54,7 @@ export class LoadCheck {
     const command = parseCommand(words, this.#folder);
     if (command === undefined) {
       this.#options.report(
-        `WARNING: the ${name} is not checked, because \`${words.join(' ')}\` is not \`node build/<file>\``,
+        `WARNING: the ${name} is not checked, because \`${words.join(' ')}\` is not \`node <file>\``,
       );
       return usage;
     }
@@ -139,7 +139,7 @@ export class LoadCheck {
   #adviceFor(missing: string): string {
     const name = /^(@[^/]+\/)?\w[\w.-]*(?=\/|$)/.exec(missing)?.[0];
     if (name === undefined) {
-      return 'Only build/ and production packages are shipped, without keys and data. Let the build script write the file to build/, or list it in "files" of its package';
+      return 'Only build/, src/ if a command names it, and production packages are shipped, without keys and data. Let the build script write the file to build/, or list it in "files" of its package';
     }
     const { devDependencies = {} } = readJson<PackageJson>(join(this.#folder, 'package.json'));
     // `npm install <name>` would replace a local package with the registry's of that name.
@@ -150,7 +150,7 @@ export class LoadCheck {
 
 /** Returns what one of the user's modules loads, and adds what it refers to to `usage`. */
 async function stepsFrom(file: string, parent: Step, usage: Usage): Promise<Step[]> {
-  const { references, strings } = await referencesOf(readFileSync(file, 'utf8'));
+  const { references, strings } = await referencesOf(file);
   if (!parent.isBehindUrl) {
     for (const release of [...strings].filter((text) => text.endsWith('.release'))) {
       usage.releases.add(release);

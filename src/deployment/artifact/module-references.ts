@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import type { AnyNode } from 'acorn';
 import { isCaught, isNamed, propertyOf, walk } from '../../operations/internal.ts';
 
@@ -27,7 +29,9 @@ export interface ModuleReferences {
 }
 
 /** Finds what a module names with literals. Finds nothing in code that it cannot parse, which is for Node.js to judge. */
-export async function referencesOf(code: string): Promise<ModuleReferences> {
+export async function referencesOf(file: string): Promise<ModuleReferences> {
+  const source = readFileSync(file, 'utf8');
+  const code = /\.[cm]?ts$/.test(file) ? withoutTypes(source) : source;
   const program = await parseModule(code);
   const found: ModuleReferences = {
     references: [],
@@ -70,6 +74,20 @@ export async function referencesOf(code: string): Promise<ModuleReferences> {
     }
   });
   return found;
+}
+
+/** The code as Node.js runs it, or unchanged if Node.js refuses it. */
+function withoutTypes(source: string): string {
+  // The function warns that it is experimental, which a user can do nothing about.
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    return stripTypeScriptTypes(source);
+  } catch {
+    return source;
+  } finally {
+    process.emitWarning = emitWarning;
+  }
 }
 
 async function parseModule(code: string): Promise<AnyNode | undefined> {

@@ -21,7 +21,7 @@ export function parseCommand([program = '', ...words]: readonly string[], folder
   while (isNode && words[0]?.startsWith('-')) {
     const [flag = '', attached] = words.shift()!.split(/=(.*)/);
     // Node.js has too many flags to list, but a plain word before a script can only be a value.
-    const seemsValue = /^\w[\w-]*$/.test(words[0] ?? '') && words.some((word) => /\.[cm]?js$|^build\//.test(word));
+    const seemsValue = /^\w[\w-]*$/.test(words[0] ?? '') && words.some((word) => /\.[cm]?[jt]s$|^build\//.test(word));
     const value = attached ?? (PRELOAD.test(flag) || TAKES_VALUE.test(flag) || seemsValue ? words.shift() : undefined);
     if (/^(-e|-p|--eval|--print|--run)$/.test(flag)) {
       return undefined;
@@ -38,6 +38,11 @@ export function parseCommand([program = '', ...words]: readonly string[], folder
   }
   const service = /(?:^| )--service[ =]([^/\s]\S*\.(?:[cm]?[jt]s|release))(?: |$)/.exec(words.join(' '))?.[1];
   return { files: service === undefined ? [entry] : [entry, service], preloads, flags };
+}
+
+/** Whether a process runs from the project's src/, which is then shipped. A project that compiles its program ships only build/. */
+export function runsSource(words: readonly string[]): boolean {
+  return words.some((word) => /(^|=)(\.\/)?src\//.test(word));
 }
 
 function isOtherProgram(program: string, folder: string): boolean {

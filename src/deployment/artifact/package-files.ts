@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import type { Entry } from './archive.ts';
+import { runsSource } from './node-command.ts';
 import type { ArtifactOptions } from './options.ts';
 import { binsOf, matcherOf, pathFrom } from './package-json.ts';
 import { AERON, type Package } from './production-packages.ts';
@@ -11,7 +12,7 @@ const PRIVATE = /^(\.\.\/)*(credentials|data|\.cache|\.turbo)(\/|$)|\.(key|token
 /** The files that mark a member's data, wherever it is. */
 const MEMBER_DATA: readonly string[] = ['archive.catalog', 'recording.log'];
 
-/** The files of a package that may be shipped, by their paths in it. Of the project, those are build/ and deploy/<target>/. */
+/** The files of a package that may be shipped, by their paths in it. Of the project, those are build/, deploy/<target>/ and perhaps src/. */
 export function filesOf(shipped: Package, options: ArtifactOptions): Map<string, Entry> {
   const { root, report } = options;
   const { source, isOwn, json } = shipped;
@@ -65,10 +66,11 @@ export function filesOf(shipped: Package, options: ArtifactOptions): Map<string,
 
 function selectionOf(
   { name, source, json, isOwn }: Package,
-  { root, target }: ArtifactOptions,
+  { root, target, commands }: ArtifactOptions,
 ): Record<'starts' | 'patterns', string[]> {
   if (source === root) {
-    const starts = ['package.json', 'build', `deploy/${target}`];
+    const sources = runsSource(Object.values(commands).flat()) ? ['src'] : [];
+    const starts = ['package.json', 'build', ...sources, `deploy/${target}`];
     return { starts, patterns: starts };
   }
   if (name === AERON) {

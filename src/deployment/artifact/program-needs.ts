@@ -111,7 +111,7 @@ export class ProgramNeeds {
     if (owner === undefined) {
       return;
     }
-    const { references, strings, paths, mayImportAnyPackage } = await referencesOf(readFileSync(file, 'utf8'));
+    const { references, strings, paths, mayImportAnyPackage } = await referencesOf(file);
     for (const each of mayImportAnyPackage && MODULE.test(file) ? this.#undeclared.keys() : []) {
       this.#addPackage(each);
     }

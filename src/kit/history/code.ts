@@ -117,7 +117,7 @@ export async function loadModule(source: Source, platform: Platform, asDefinitio
     throw new AeronError(
       'CONFIGURATION',
       `${source.directory} does not say where the code of its service is, because it is not the directory of a member that was ` +
-        'served with the option module. Name the module that exports the definition with --service <module.js>. For a service ' +
+        'served with the option module. Name the module that exports the definition with --service <module.ts>. For a service ' +
         'that is not one of aeron-ts/kit, use `aeron history --messages`',
     );
   }

@@ -2,7 +2,7 @@ import { MEMBER_OPTIONS, type MemberOptions } from '../../launch/internal.ts';
 
 export interface ServeOptions extends MemberOptions {
   /**
-   * The module that exports the definition: `new URL('./ledger.js', import.meta.url)`. The member then runs in a worker
+   * The module that exports the definition: `new URL('./ledger.ts', import.meta.url)`. The member then runs in a worker
    * thread, and keeps answering while this thread is busy. Without it, the member runs on the event loop of this
    * thread, which is slower.
    */

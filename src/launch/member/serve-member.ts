@@ -10,7 +10,7 @@ import { deferSignals } from './signals-during-start.ts';
 
 export interface ServeMemberOptions extends MemberOptions {
   /**
-   * A module whose default export is the service, its class or a factory: `new URL('./service.js', import.meta.url)`. The
+   * A module whose default export is the service, its class or a factory: `new URL('./service.ts', import.meta.url)`. The
    * member loads it in a worker thread, and again whenever it has to restart from a snapshot.
    */
   readonly service: string | URL;
@@ -40,7 +40,7 @@ export interface ServeMemberOptions extends MemberOptions {
  *       member: 0,
  *       members: ['a:9000', 'b:9000', 'c:9000'],
  *       dir: 'data',
- *       service: new URL('./service.js', import.meta.url),
+ *       service: new URL('./service.ts', import.meta.url),
  *     });
  *     await member.closed;
  *
@@ -75,7 +75,7 @@ export async function serveMember(options: ServeMemberOptions): Promise<ServedMe
     throw new AeronError(
       'CONFIGURATION',
       `option service is of type ${typeof service}, but must be the location of a module whose default export is the service, as in ` +
-        "new URL('./service.js', import.meta.url)",
+        "new URL('./service.ts', import.meta.url)",
     );
   }
   const serviceModule = moduleUrl(service);

@@ -40,6 +40,21 @@ describe('the load check', () => {
       { [SERVER]: "const service = new URL('./a.js', import.meta.url);", 'build/a.js': "import 'tool';" },
     ],
     ['an import behind --service', { 'build/a.js': "import 'tool';" }, DEV_ONLY, `node ${SERVER} --service build/a.js`],
+    [
+      'an import in a TypeScript service module',
+      {
+        'src/a.ts': "const service: URL = new URL('./b.ts', import.meta.url);",
+        'src/b.ts': "import 'tool'; export type B = 1;",
+      },
+      DEV_ONLY,
+      'node src/a.ts',
+    ],
+    [
+      'TypeScript in a workspace, which is shipped inside node_modules',
+      { 'src/a.ts': "import 'app/b.ts';", 'app/b.ts': 'export const b: number = 1;' },
+      /Stripping types is currently unsupported for files under node_modules/,
+      'node src/a.ts',
+    ],
     ['a missing preload', {}, DEV_ONLY, `node -r tool ${SERVER}`],
     ['a program outside build/', { 'dist/a.js': '' }, /dist\/a.js.* Only build\//, 'node dist/a.js'],
     ['a missing export', { [SERVER]: "import { nothing } from 'aeron-ts';" }, /export named 'nothing'/],

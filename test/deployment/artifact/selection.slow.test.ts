@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { writeDeployment } from '../../../src/cli/deployment/write-deployment.ts';
 import { IgnoreRules } from '../../../src/deployment/artifact/ignore-rules.ts';
 import type { ArtifactOptions } from '../../../src/deployment/artifact/options.ts';
+import { CredentialFolder } from '../../../src/operations/internal.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { type Files, packageAt, TestProject } from './test-project.ts';
 
@@ -305,6 +308,36 @@ describe('a workspace that is not declared', () => {
       );
       const paths = await shipped(project, { commands: { worker: [command] } });
       assert.deepEqual([paths.includes('infra/index.js'), paths.includes('cloud/index.js')], [isShipped, isShipped]);
+    });
+  }
+});
+
+describe("the project's src/", () => {
+  const files: Files = {
+    '.gitignore': '*.pem',
+    'src/server.ts': "import { port } from './settings.ts'; console.log(port);",
+    'src/settings.ts': 'export const port: number = 9000;',
+    ...filled(['src/ssh.pem', 'src/member.key']),
+  };
+  for (const [program, sources] of [
+    ['src/server.ts', ['src/server.ts', 'src/settings.ts']],
+    [SERVER, []],
+  ] as const) {
+    it(`is shipped and copied by the Dockerfile only if a process runs it: ${program}`, async (t) => {
+      const project = new TestProject(t, { aeron: { processes: { member: { command: `node ${program}` } } } }, files);
+      if (program !== SERVER) {
+        await project.sh('rm -r build');
+      }
+      new CredentialFolder(join(project.root, 'credentials')).init();
+      writeDeployment(project.root, 'production', { members: ['a:9000'] });
+      const { folder, paths } = await project.build({ commands: { member: ['node', program] } });
+      assert.deepEqual(
+        paths.filter((path) => path.startsWith('src/')),
+        sources,
+      );
+      const copied = `${project.read('deploy/production/Dockerfile')}`.matchAll(/^COPY (.*) \S+$/gm);
+      assert.deepEqual([...copied].flatMap(([, names]) => names!.split(' ')).sort(), readdirSync(folder).sort());
+      assert.equal(await project.sh(`node ${program}`, folder), program === SERVER ? '' : '9000');
     });
   }
 });

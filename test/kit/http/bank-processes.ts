@@ -44,11 +44,11 @@ export class BankProcesses {
     const start = async () => {
       // A process that is killed leaves the directory of its media driver.
       const environment = { MEMBERS: members, AERON_DIR: this.#place.directory() };
-      const service = join(ROOT, 'build/samples/http/bank.js');
+      const service = join(ROOT, 'samples/http/bank.ts');
       const child =
         kind === 'aeron'
           ? this.#place.aeron(['gateway', members, '--listen', `127.0.0.1:${port}`, '--service', service], environment)
-          : this.#place.node(`samples/http/${kind}-main.js`, [port], environment);
+          : this.#place.node(`../samples/http/${kind}-main.ts`, [port], environment);
       await child.line(new RegExp(`http://\\S+:${port}`), PATIENCE_MS);
       return child;
     };

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { httpClient } from 'aeron-ts/kit/browser';
-import type { bank } from '../../../samples/http/bank.js';
+import type { bank } from '../../../samples/http/bank.ts';
 
 const AT_ONCE = 24;
 

@@ -90,8 +90,8 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
     await once(receiver.listen(0, '127.0.0.1'), 'listening');
     const pages = Object.fromEntries(['index.html', 'main.js', 'main.css'].map((name) => [`build/public/${name}`, '']));
     project = new SourceProject({ 'tracing.js': TRACING, ...pages }, ['@opentelemetry', 'esbuild']);
-    cpSync(join(ROOT, 'build/samples/shop/src'), project.pathOf('build'), { recursive: true });
-    project.edit('build/shop.js', { "ctx.effect('charge',": "ctx.log.info('ordered'); ctx.effect('charge'," });
+    cpSync(join(ROOT, 'samples/shop/src'), project.pathOf('src'), { recursive: true });
+    project.edit('src/shop.ts', { "ctx.effect('charge',": "ctx.log.info('ordered'); ctx.effect('charge'," });
     const environment = {
       MEMBERS: members.join(),
       PORT: new URL(origin).port,
@@ -100,15 +100,15 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
     };
     start = (...words) => new Child(words.join(' '), process.execPath, words, environment, project.directory);
     for (const words of [
-      'build build/shop.js --out build/shop.release',
+      'build src/shop.ts --out build/shop.release',
       'credentials init',
       'credentials create gateway --role gateway',
       'credentials create worker --role worker',
     ]) {
       assert.equal(await start(join(ROOT, 'build/dist/aeron.js'), ...words.split(' ')).exit(), 0);
     }
-    running.push(...members.map((_, id) => start('build/server.js', `${id}`)));
-    running.push(start('--import', './tracing.js', 'build/web-server.js'));
+    running.push(...members.map((_, id) => start('src/server.ts', `${id}`)));
+    running.push(start('--import', './tracing.js', 'src/web-server.ts'));
     await running.at(-1)!.line(/^open/);
     cookie = (await post('/login', { name: 'ada' })).headers.get('set-cookie')!.split(';')[0]!;
   });
@@ -129,8 +129,8 @@ describe('A purchase in the shop, with the OpenTelemetry SDK', () => {
     assert.equal((await post('/api/buy', { card: 'ok' }, traceId)).status, 200);
     const [, callId] = /'buy' (\S+): ordered trace_id=1{32}$/.exec(await running[leader]!.line(/ordered/))!;
     await running[leader]!.kill();
-    running[leader] = start('build/server.js', `${leader}`);
-    running.push(start('--import', './tracing.js', 'build/worker.js'));
+    running[leader] = start('src/server.ts', `${leader}`);
+    running.push(start('--import', './tracing.js', 'src/worker.ts'));
     await assertPurchase(traceId);
     assert.deepEqual([...serviceNames], ['shop']);
     const call = spanOf(traceId, 'shop/buy');

@@ -11,7 +11,7 @@ const sites = new WeakMap<object, Site>();
 export async function raise(deployment: Deployment): Promise<{ before: number; after: number }> {
   const { world, template } = deployment;
   if (template === 'clustered-service') {
-    const [, added, total] = /grown by (\d+) to (\d+)/.exec(await deployment.onLaptop('node build/client.js 0.2'))!;
+    const [, added, total] = /grown by (\d+) to (\d+)/.exec(await deployment.onLaptop('node src/client.ts 0.2'))!;
     return { before: Number(total) - Number(added), after: Number(total) };
   }
   const { host } = world.service('gateway').sandbox;

@@ -38,7 +38,7 @@ describe('Between Linux and Wine', { skip: WITHOUT_WINE }, () => {
 
   it('a data directory moves in both directions', async () => {
     for (const [i, start] of [onWindows, onLinux, onWindows].entries()) {
-      const output = await outputOf(start('samples/tickets/kit-main.js', [`localhost:${ownPorts() + 50}`]));
+      const output = await outputOf(start('../samples/tickets/kit-main.ts', [`localhost:${ownPorts() + 50}`]));
       assert.match(output, new RegExp(`^${98 - 2 * i}$`, 'm'));
     }
   });

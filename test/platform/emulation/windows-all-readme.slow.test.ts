@@ -8,7 +8,10 @@ describe('The README under Wine', { skip: WITHOUT_WINE }, () => {
     using wine = new Wine();
     for (const example of ['kit-main', 'main']) {
       for (const tickets of [/^98$/m, /^96$/m]) {
-        assert.match(await outputOf(wine.start(`samples/tickets/${example}.js`, [`localhost:${ownPorts()}`])), tickets);
+        assert.match(
+          await outputOf(wine.start(`../samples/tickets/${example}.ts`, [`localhost:${ownPorts()}`])),
+          tickets,
+        );
       }
     }
   });

@@ -41,6 +41,6 @@ describe('Under Wine', { skip: WITHOUT_WINE }, () => {
   });
 
   it("the README's example sells two tickets", async () => {
-    assert.match(await outputOf(wine.start('samples/tickets/kit-main.js', [`localhost:${ownPorts()}`])), /^98$/m);
+    assert.match(await outputOf(wine.start('../samples/tickets/kit-main.ts', [`localhost:${ownPorts()}`])), /^98$/m);
   });
 });

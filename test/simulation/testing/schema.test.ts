@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import * as schema from '../../../samples/clustered-service/src/generated/messages.js';
+import * as schema from '../../../samples/clustered-service/src/generated/messages.ts';
 import { testCluster } from '../../../src/simulation/mod.ts';
 import { forgetful, trade } from '../../launch/forgetful-positions.ts';
 

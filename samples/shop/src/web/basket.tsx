@@ -1,7 +1,7 @@
 import { useCommand } from 'aeron-ts/kit/react';
 import { useEffect, useState } from 'react';
-import type { Seat } from '../shop.js';
-import { client, messageOf, money } from './client.js';
+import type { Seat } from '../shop.ts';
+import { client, messageOf, money } from './client.ts';
 
 export function Basket({ holds, seats }: { holds: { seat: string; until: number }[]; seats: Seat[] }) {
   const buy = useCommand(client, 'buy');

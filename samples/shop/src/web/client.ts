@@ -1,5 +1,5 @@
 import { CallError, Rejection, socketClient } from 'aeron-ts/kit/browser';
-import type { shop } from '../shop.js';
+import type { shop } from '../shop.ts';
 
 /** One connection for all calls and live queries. It reconnects automatically, and sends the cookie of the login. */
 export const client = socketClient<typeof shop>('/api');

@@ -1,11 +1,11 @@
 import { useQuery } from 'aeron-ts/kit/react';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { Basket } from './basket.js';
-import { client, messageOf } from './client.js';
-import { Login, Logout } from './login.js';
-import { Orders } from './orders.js';
-import { SeatMap } from './seat-map.js';
+import { Basket } from './basket.tsx';
+import { client, messageOf } from './client.ts';
+import { Login, Logout } from './login.tsx';
+import { Orders } from './orders.tsx';
+import { SeatMap } from './seat-map.tsx';
 import './style.css';
 
 function Shop({ user }: { user: string | undefined }) {

@@ -1,5 +1,5 @@
 import { usePages } from 'aeron-ts/kit/react';
-import { client, messageOf, money } from './client.js';
+import { client, messageOf, money } from './client.ts';
 
 export function Orders() {
   const { data: orders, error, hasMore, isLoadingMore, loadMore } = usePages(client, 'myOrders');

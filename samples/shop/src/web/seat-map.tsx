@@ -1,6 +1,6 @@
 import { useCommand } from 'aeron-ts/kit/react';
-import type { Seat } from '../shop.js';
-import { client, messageOf, money } from './client.js';
+import type { Seat } from '../shop.ts';
+import { client, messageOf, money } from './client.ts';
 
 /** `mine` is undefined for a visitor, who can only look. */
 export function SeatMap({ seats, mine }: { seats: Seat[] | undefined; mine: string[] | undefined }) {
