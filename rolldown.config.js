@@ -90,8 +90,6 @@ const code = {
     cleanDir: true,
     entryFileNames: '[name].js',
     chunkFileNames: nameOfChunk,
-    // Texts that no code reads. Only programs that import them from 'aeron-ts/platform' load this file.
-    codeSplitting: { groups: [{ name: 'error-codes', test: pathPattern('/platform/error-codes\\.ts$') }] },
     // Node.js would scan doc comments at each start, and keep them in each thread. Declarations and `src` have them.
     comments: { jsdoc: false },
     sourcemap: true,

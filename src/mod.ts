@@ -8,8 +8,8 @@
  *     await using driver = await MediaDriver.launch();
  *     await using aeron = await Aeron.connect({ aeronDirectoryName: driver.aeronDirectoryName });
  *
- * This entry has what an ordinary program needs: clients, the components to launch, and what services are made of. There
- * are also entries for single parts, such as 'aeron-ts/client' and 'aeron-ts/driver': see `exports` in package.json.
+ * This entry has what an ordinary program needs: clients, the components to launch, and what services are made of. The
+ * other entries have the rest, such as the extension points of 'aeron-ts/driver'.
  *
  * @module aeron-ts
  */
@@ -21,7 +21,6 @@ export {
   rethrowingErrorHandler,
 } from './agrona/internal.ts';
 export {
-  AERON_ARCHIVE_OPTIONS,
   AeronArchive,
   type AeronArchiveContext,
   type AeronArchiveOptions,
@@ -32,17 +31,12 @@ export {
   ArchiveRequest,
   ArchiveTimeoutError,
   AsyncConnectState,
-  archiveErrorCodeName,
-  CONTROL_STREAM_ID_DEFAULT,
   ControlResponseCode,
   ControlResponsePoller,
   PersistentSubscription,
   type PersistentSubscriptionListener,
   type PersistentSubscriptionOptions,
   type PersistentSubscriptionState,
-  PROTOCOL_SEMANTIC_VERSION,
-  RECORDING_EVENTS_CHANNEL_DEFAULT,
-  RECORDING_EVENTS_STREAM_ID_DEFAULT,
   REPLAY_ALL_AND_FOLLOW,
   REPLAY_ALL_AND_STOP,
   type RecordingDescriptor,
@@ -65,10 +59,8 @@ export {
   type ReplayParams,
   type ReplicationParams,
   SourceLocation,
-  sessionIdOfReplay,
 } from './archive/client/mod.ts';
 export {
-  AERON_OPTIONS,
   Aeron,
   type AeronContext,
   type AeronOptions,
@@ -125,7 +117,6 @@ export {
   unguarded,
   writeSnapshot,
 } from './cluster/service/mod.ts';
-export * from './deprecated.ts';
 export {
   Archive,
   ArchivingMediaDriver,
@@ -141,5 +132,5 @@ export {
   ShutdownSignalBarrier,
   serveMember,
 } from './launch/internal.ts';
-export type { LogLevel, LogLine, ServiceLog } from './platform/mod.ts';
+export type { KnownErrorCode, LogLevel, LogLine, ServiceLog } from './platform/mod.ts';
 export { ChannelUri, ChannelUriStringBuilder } from './protocol/internal.ts';

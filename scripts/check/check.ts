@@ -7,12 +7,12 @@ import { Sources } from '../test/test-sources.ts';
 import { allTests } from '../test/test-suites.ts';
 import { tierCosts, tierProblems } from '../test/test-tiers.ts';
 import { readTimes } from '../test/test-times.ts';
-import { unjustifiedChanges } from './behavior-changes.ts';
 import { codesNotInTable, rejectionsOutOfStep, unusedCodes } from './error-codes.ts';
 import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
 import { layerViolations } from './layers.ts';
 import { strayLogRemovals } from './log-removals.ts';
+import { exportProblems, handwrittenDeprecations, namesInManual, readEntries, requiredNames } from './public-names.ts';
 import { unreadOptions } from './unread-options.ts';
 
 const sources = readSources(join(ROOT, 'src'));
@@ -45,7 +45,8 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['options that nothing reads', () => report(unreadOptions(sources))],
   ['generated files', () => report(staleFiles().map((path) => `${path} is out of date: run \`npm run generate\``))],
   ['tests of the guarantees', () => report(untestedGuarantees(guarantees, tests, new Sources(), times))],
-  ['changes of behavior', checkChanges],
+  ['public names', checkNames],
+  ['deprecations', () => report(handwrittenDeprecations(sources))],
   ['test budgets', checkBudgets],
   ['mutants that no longer apply', () => report(staleMutants(findMutants([])))],
   ['unused exports and dependencies', () => runTool('knip', 'knip', [])],
@@ -61,9 +62,10 @@ if (failed.length > 0) {
 }
 console.log('check passed');
 
-function checkChanges(): number {
-  const pages = ['CHANGELOG.md', 'docs/reference/compatibility.md'];
-  return report(pages.flatMap((page) => unjustifiedChanges(page, readFileSync(join(ROOT, page), 'utf8'), sources)));
+function checkNames(): number {
+  const entries = readEntries(ROOT);
+  console.log(`${new Set(entries.values().flatMap((names) => names.keys())).size} public names`);
+  return report(exportProblems(entries, namesInManual(ROOT), requiredNames(ROOT)));
 }
 
 function checkBudgets(): number {

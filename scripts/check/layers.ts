@@ -64,7 +64,6 @@ const MODULES: Readonly<Record<string, Module>> = {
     folders: 'segments catalog sessions recording replay administration replication control',
   },
   'archive/tool': { imports: [...BASE, 'archive/codecs', 'archive/mark-codecs', 'archive/server'] },
-  archive: { imports: ['archive/client', 'archive/server'] },
   'cluster/codecs': { imports: ['sbe'] },
   'cluster/mark-codecs': { imports: ['sbe'] },
   'cluster/node-state-codecs': { imports: ['sbe'] },
@@ -199,6 +198,7 @@ const MODULES: Readonly<Record<string, Module>> = {
     access: 'node',
     libraries: ['csv-parse'],
   },
+  entries: { imports: ['sbe', 'cluster/codecs'] },
   '': { imports: 'all', access: 'node' },
 };
 

@@ -1,4 +1,4 @@
-import { Option } from '../../src/agrona/mod.ts';
+import { Option } from '../../src/agrona/internal.ts';
 import { COMPONENTS } from '../generate/generate.ts';
 import { withoutComments } from './imports.ts';
 

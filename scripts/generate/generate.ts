@@ -1,19 +1,19 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Option, type OptionTable, renderLocalNetwork, renderOptionTable } from '../../src/agrona/internal.ts';
-import { AERON_ARCHIVE_OPTIONS } from '../../src/archive/mod.ts';
+import { AERON_ARCHIVE_OPTIONS } from '../../src/archive/client/mod.ts';
 import { ARCHIVE_OPTIONS } from '../../src/archive/server/mod.ts';
 import { LOG_INSPECTOR_OPTIONS, RECORDING_REPLICATOR_OPTIONS } from '../../src/cli/tool-options.ts';
-import { AERON_OPTIONS } from '../../src/client/mod.ts';
+import { AERON_OPTIONS } from '../../src/client/internal.ts';
 import { AERON_CLUSTER_OPTIONS } from '../../src/cluster/client/mod.ts';
 import { CONSENSUS_MODULE_OPTIONS } from '../../src/cluster/consensus/mod.ts';
 import { SERVICE_OPTIONS } from '../../src/cluster/service/mod.ts';
 import { STANDBY_OPTIONS } from '../../src/cluster/standby/mod.ts';
 import { CLUSTER_TOOL_OPTIONS } from '../../src/cluster/tool/mod.ts';
-import { DRIVER_OPTIONS } from '../../src/driver/mod.ts';
+import { DRIVER_OPTIONS } from '../../src/driver/internal.ts';
 import { EVENT_OPTIONS } from '../../src/events/mod.ts';
 import { BACKUP_METRICS, METRICS, sampleName } from '../../src/observe/mod.ts';
-import { ERROR_CODES, RENAMED_CODES } from '../../src/platform/mod.ts';
+import { ERROR_CODES } from '../../src/platform/mod.ts';
 import { generateTypeScript, parseSchema } from '../../src/sbe/mod.ts';
 import { filesBelow, pathFrom } from '../check/imports.ts';
 import { ROOT } from '../run.ts';
@@ -120,9 +120,6 @@ ${withoutEffect.join('\n')}
 
 function errors(): string {
   const rows = Object.entries(ERROR_CODES).map(([code, texts]) => [`\`${code}\``, ...texts]);
-  const renamed = Object.entries(RENAMED_CODES).map(
-    ([before, codes]) => `| \`${before}\` | ${codes.map((code) => `\`${code}\``).join(', ')} |`,
-  );
   return `# Errors
 
 Generated from the table of error codes by \`npm run generate\`.
@@ -133,7 +130,7 @@ is the name of an error of the operating system; those that are not listed here 
 Warnings begin with \`WARN - \`: the component continues to work.
 
 Codes never change their names. Programs find an error by its code with \`AeronError.hasCode(error, 'ACTIVE_DRIVER')\`, where
-the compiler notices misspelt codes. It also knows the [codes of 0.1.0](#codes-renamed-in-020).
+the compiler notices misspelt codes.
 
 For a kit call, check \`error.outcome\` as well: after \`CANCELLED\` or \`CLOSED\`, the call
 [may have been applied](../concepts/exactly-once.md#unknown-outcomes). The kit's own [rejections](#rejections) are listed separately.
@@ -141,15 +138,6 @@ For a kit call, check \`error.outcome\` as well: after \`CANCELLED\` or \`CLOSED
 ${table(['code', 'what happened', 'what to do'], rows)}
 
 ${rejections()}
-
-## Codes renamed in 0.2.0
-
-\`error.code\` has the name on the right. \`AeronError.hasCode\` takes both. Programs that compare \`error.code\` with a name on
-the left need a change.
-
-| before | code |
-|---|---|
-${renamed.join('\n')}
 `;
 }
 

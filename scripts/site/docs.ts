@@ -63,10 +63,9 @@ function areWhole(broken: readonly string[]): boolean {
   return broken.length === 0;
 }
 
-/** The sources of the entry points in `package.json`, except for the generated codecs. */
+/** The sources of the entry points in `package.json`. */
 function entryPoints(): string[] {
   return Object.values(PACKAGE.exports)
     .filter((target) => typeof target !== 'string')
-    .filter(({ types }) => !types.includes('/codecs/'))
     .map(({ types }) => join(ROOT, types.replace('/build/', '/').replace('.d.ts', '.ts')));
 }

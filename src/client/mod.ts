@@ -34,9 +34,7 @@
  * @module aeron-ts/client
  */
 
-export * from './deprecated.ts';
 export {
-  AERON_OPTIONS,
   Aeron,
   type AeronContext,
   type AeronOptions,

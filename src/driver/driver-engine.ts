@@ -93,18 +93,6 @@ export class DriverEngine {
   }
 
   /**
-   * Launches a driver with a new directory next to the default one, unless the options specify one.
-   * @deprecated Use `launch` with an `aeronDirectoryName`, or `MediaDriver.launchEmbedded` of 'aeron-ts/launch'.
-   */
-  static launchEmbedded(given: GivenDriverOptions = {}, sources?: OptionSources): DriverEngine {
-    const platform = given.platform ?? defaultPlatform();
-    const aeronDirectoryName =
-      given.aeronDirectoryName ??
-      CommonContext.chooseAeronDirectory(platform, platform.random.nextDouble().toString(36).slice(2));
-    return DriverEngine.launch({ ...given, aeronDirectoryName }, sources);
-  }
-
-  /**
    * Creates the idle strategy selected by the options, for the thread that runs this driver, alone or with other
    * components. The strategy 'backoff' sleeps on the driver's sockets.
    * @param localClientCount the number of clients that the same thread runs
@@ -185,15 +173,6 @@ export class DriverEngine {
    */
   get hasEndingStreams(): boolean {
     return this.#conductor.hasEndingStreams;
-  }
-
-  /**
-   * Runs the driver in the current thread until it is closed, or `shouldStop`, which is called in each round, returns
-   * true.
-   * @deprecated Use `sharedAgentInvoker.run(idleStrategy, shouldStop)`.
-   */
-  run(shouldStop?: () => boolean): void {
-    this.sharedAgentInvoker.run(this.newIdleStrategy(), shouldStop);
   }
 
   /**

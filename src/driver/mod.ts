@@ -44,7 +44,6 @@
  * @module aeron-ts/driver
  */
 
-export * from './deprecated.ts';
 export type {
   CongestionControl,
   CongestionControlSupplier,
@@ -56,11 +55,4 @@ export type {
   NameResolverSupplier,
   ReceiverStatus,
 } from './driver-modules.ts';
-export {
-  DRIVER_OPTIONS,
-  DriverEngine,
-  type DriverOptions,
-  type GivenDriverOptions,
-  type TerminationValidator,
-  type ThreadingMode,
-} from './internal.ts';
+export { DriverEngine, type DriverOptions, type GivenDriverOptions, type TerminationValidator } from './internal.ts';

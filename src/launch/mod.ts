@@ -23,7 +23,7 @@
  * @module aeron-ts/launch
  */
 
-export * from './deprecated.ts';
+export type { GivenArchiveOptions } from '../archive/server/mod.ts';
 export {
   Archive,
   ArchivingMediaDriver,

@@ -1,5 +1,4 @@
 import type { AeronErrorCode, KnownErrorCode } from './error-codes.ts';
-import { RENAMED_CODES, type RenamedErrorCode } from './renamed-codes.ts';
 
 /**
  * The base of every error that the stack throws. `code` is stable and meant for programs: `docs/reference/errors.md` explains
@@ -25,15 +24,9 @@ export class AeronError<Code extends string = AeronErrorCode> extends Error {
     return typeof value === 'object' && value !== null && BRAND in value;
   }
 
-  /**
-   * Whether a value is an AeronError with this code. Codes that had another name in the first release are found by both
-   * names: an error with the code ACTIVE_MARK_FILE also by MARK_FILE_ACTIVE.
-   */
-  static hasCode(value: unknown, code: KnownErrorCode | RenamedErrorCode): value is AeronError {
-    const codes: readonly string[] = Object.hasOwn(RENAMED_CODES, code)
-      ? RENAMED_CODES[code as RenamedErrorCode]
-      : [code];
-    return AeronError.is(value) && codes.includes(value.code);
+  /** Whether a value is an AeronError with this code. */
+  static hasCode(value: unknown, code: KnownErrorCode): value is AeronError {
+    return AeronError.is(value) && value.code === code;
   }
 }
 

@@ -42,7 +42,6 @@ export type {
   UdpSocket,
   UdpSocketOptions,
 } from './platform.ts';
-export { RENAMED_CODES, type RenamedErrorCode } from './renamed-codes.ts';
 export type { LogLevel, LogLine, LogMethod, ServiceLog, ServiceLogSink } from './service-log.ts';
 export { parseIp, SocketAddress } from './socket-address.ts';
 export { type NotedDatagram, type SealingKey, StandInNotes } from './stand-in-notes.ts';

@@ -1,8 +1,5 @@
 /* Names of the parameters in channel URIs, and their fixed values. */
 
-/** @deprecated Import it from 'aeron-ts/agrona'. */
-export { NULL_VALUE } from '../agrona/internal.ts';
-
 export const IPC_MEDIA = 'ipc';
 export const UDP_MEDIA = 'udp';
 export const IPC_CHANNEL = 'aeron:ipc';

@@ -20,6 +20,8 @@
  * | channels                  | `ChannelUri`, `ChannelUriStringBuilder`, `ChannelParameters` (names)            |
  * | shared counters           | `AeronCounters` (type ids), `SystemCounterDescriptor`, `StreamCounter`, `ChannelEndpointStatus`, `LocalSocketAddressStatus`, `HeartbeatTimestamp` |
  *
+ * Programs get only channels, the layout of data frames, and the status of endpoints.
+ *
  * Namespaces hold plain functions over `(buffer, offset)`, so that nothing is allocated per frame:
  *
  *     if (validateFrame(datagram, offset, length) === FrameRefusal.NONE) {
@@ -41,46 +43,18 @@
  * @module aeron-ts/protocol
  */
 
-export * from './deprecated.ts';
 export {
-  AERON_SEMANTIC_VERSION,
-  AERON_VERSION,
   AeronCounters,
   ChannelEndpointStatus,
-  ChannelParameters,
   ChannelUri,
   ChannelUriStringBuilder,
-  CncFile,
-  CncFileDescriptor,
-  type CncMetaData,
-  CncNotReady,
   CommonContext,
   DataHeaderFlyweight,
-  describeRefusal,
   ErrorCode,
-  ErrorFlyweight,
-  errorCodeName,
   FrameDescriptor,
-  FrameRefusal,
-  HeaderFlyweight,
-  HeartbeatTimestamp,
   LocalSocketAddressStatus,
   LogBufferDescriptor,
   LogBuffers,
-  LossReport,
-  type LossReportEntry,
-  NakFlyweight,
   type PublicationErrorFrame,
-  ResolutionEntryFlyweight,
-  ResponseSetupFlyweight,
-  RttMeasurementFlyweight,
-  readLossReport,
-  SetupFlyweight,
-  StatusMessageFlyweight,
-  StreamCounter,
-  SystemCounterDescriptor,
-  systemCounterLabel,
   type TermBuffers,
-  VERSION_INFO,
-  validateFrame,
 } from './internal.ts';

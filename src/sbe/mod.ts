@@ -21,7 +21,7 @@
  * A schema may come from an untrusted source: generated code contains nothing but what the schema declares, and an
  * invalid schema is rejected with the line of the error. `docs/aeron/sbe.md` has the details.
  *
- * @module aeron-ts/sbe
+ * `entries/sbe.ts` has the part that programs import.
  */
 export { GENERATED_FILE, type GeneratorOptions, generateTypeScript } from './generator.ts';
 export { type MessageCodec, type MessageProblem, messageCodec } from './message-codec.ts';

@@ -41,7 +41,6 @@ export {
   type Link,
   type LinkFaults,
   type NetworkCounts,
-  SimulatedArchive,
   SimulatedCluster,
   type SimulatedClusterOptions,
   type SimulatedDisk,

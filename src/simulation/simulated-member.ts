@@ -1,6 +1,12 @@
 import { AeronError, type AgentInvoker, AgentLoop, livedTime } from '../agrona/internal.ts';
-import { type Change, type ChangeAnswer, ConsensusModuleAgent } from '../cluster/consensus/mod.ts';
-import { ClusterControlToggle, type ClusteredService, ConsensusModuleState } from '../cluster/mod.ts';
+import {
+  type Change,
+  type ChangeAnswer,
+  ClusterControlToggle,
+  ConsensusModuleAgent,
+  ConsensusModuleState,
+} from '../cluster/consensus/mod.ts';
+import type { ClusteredService } from '../cluster/service/mod.ts';
 import { derivedPlatform, type Platform, StandInNotes } from '../platform/mod.ts';
 import type { SimulatedDisk, SimulatedHost, SimulatedProcess } from '../platform/simulated/mod.ts';
 import { AeronCounters, CncFile } from '../protocol/internal.ts';

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type Agent, AgentInvoker, AgentLoop, AgentTerminationError, type IdleStrategy } from '../../src/agrona/mod.ts';
+import {
+  type Agent,
+  AgentInvoker,
+  AgentLoop,
+  AgentTerminationError,
+  type IdleStrategy,
+} from '../../src/agrona/internal.ts';
 
 /** Counts the rounds in which the thread had nothing to do. */
 function idleCounter(): IdleStrategy & { idles: number } {

@@ -9,7 +9,7 @@ import {
   AtomicCounter,
   CompositeAgent,
   type IdleStrategy,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 
 /** Writes down what is done to it; `work` says what each round does. */
 const agentOf = (roleName: string, calls: string[], work: () => number = () => 1): Agent => ({

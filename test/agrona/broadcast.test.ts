@@ -8,7 +8,7 @@ import {
   BroadcastReceiver,
   BroadcastTransmitter,
   CopyBroadcastReceiver,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 
 const CAPACITY = 1024;
 

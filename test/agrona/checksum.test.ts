@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import * as fc from 'fast-check';
-import { AtomicBuffer, crc32, crc32c, newChecksum } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, crc32, crc32c, newChecksum } from '../../src/agrona/internal.ts';
 import { throwsCode } from '../archive/server/throws-code.ts';
 
 /** Bit by bit, as the definition has it. */

@@ -7,7 +7,7 @@ import {
   BroadcastTransmitter,
   CopyBroadcastReceiver,
   ManyToOneRingBuffer,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import {
   complaintAbout,

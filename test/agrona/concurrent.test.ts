@@ -10,7 +10,7 @@ import {
   CountersDescriptor,
   ManyToOneRingBuffer,
   RingBufferDescriptor,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { GATE_LENGTH, type WorkerResult, type WorkerTask } from './concurrent-task.ts';

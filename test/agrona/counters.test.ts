@@ -9,7 +9,7 @@ import {
   CountersDescriptor,
   CountersManager,
   CountersReader,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 
 const { NULL_COUNTER_ID, RECORD_ALLOCATED, RECORD_RECLAIMED, RECORD_UNUSED } = CountersDescriptor;
 

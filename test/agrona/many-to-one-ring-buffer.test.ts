@@ -8,7 +8,7 @@ import {
   INSUFFICIENT_CAPACITY,
   ManyToOneRingBuffer,
   RingBufferDescriptor,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 
 const CAPACITY = 1024;
 

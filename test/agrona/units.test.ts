@@ -10,7 +10,7 @@ import {
   parseProperties,
   parseSize,
   SemanticVersion,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 
 const throwsCode = (action: () => unknown, code: string) =>
   assert.throws(action, (error) => AeronError.is(error) && error.code === code);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AeronArchive, ArchiveError, ArchiveTimeoutError, type AsyncConnect } from '../../src/archive/mod.ts';
+import { AeronArchive, ArchiveError, ArchiveTimeoutError, type AsyncConnect } from '../../src/archive/client/mod.ts';
 import { Aeron } from '../../src/client/mod.ts';
 import { ChannelUri } from '../../src/protocol/mod.ts';
 import { ClientWorld, SECOND_NS } from './client-world.ts';

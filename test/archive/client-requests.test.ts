@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
-  MessageHeaderDecoder,
-  ReplayRequestDecoder,
-  ReplicateRequest2Decoder,
-  StartRecordingRequest2Decoder,
-} from '../../src/archive/codecs/mod.ts';
-import {
   type AeronArchive,
   ArchiveError,
   archiveErrorCodeName,
@@ -16,7 +10,13 @@ import {
   type RecordingSignalEvent,
   SourceLocation,
   sessionIdOfReplay,
-} from '../../src/archive/mod.ts';
+} from '../../src/archive/client/mod.ts';
+import {
+  MessageHeaderDecoder,
+  ReplayRequestDecoder,
+  ReplicateRequest2Decoder,
+  StartRecordingRequest2Decoder,
+} from '../../src/archive/codecs/mod.ts';
 import { ClientWorld, SECOND_NS } from './client-world.ts';
 
 const { OK, ERROR, RECORDING_UNKNOWN, SUBSCRIPTION_UNKNOWN } = ControlResponseCode;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { AeronError } from '../../src/agrona/mod.ts';
-import { AeronArchive, type AeronArchiveOptions } from '../../src/archive/mod.ts';
+import { AeronArchive, type AeronArchiveOptions } from '../../src/archive/client/mod.ts';
 import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
 import { FakeArchive, type Manners, type Request } from './fake-archive.ts';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersManager } from '../../src/agrona/internal.ts';
 import { type BufferClaim, ControlledFragmentAction } from '../../src/client/mod.ts';
 
 /** Notes the calls that a component makes to its neighbours, each as a name and its arguments. */

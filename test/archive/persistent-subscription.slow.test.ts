@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
-import { PersistentSubscription, SourceLocation } from '../../src/archive/mod.ts';
+import { PersistentSubscription, SourceLocation } from '../../src/archive/client/mod.ts';
 import { Adding, ControlledFragmentAction } from '../../src/client/internal.ts';
 import { ChannelUri, ChannelUriStringBuilder } from '../../src/protocol/mod.ts';
 import { countersOf, messageOf, PersistentWorld, ROUTES, SECOND_NS, STREAM_ID } from './persistent-world.ts';

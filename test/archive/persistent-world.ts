@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import type { Steps } from '../../src/agrona/internal.ts';
 import { AeronError, AtomicBuffer } from '../../src/agrona/mod.ts';
-import { AeronArchive, PersistentSubscription, type PersistentSubscriptionOptions } from '../../src/archive/mod.ts';
+import {
+  AeronArchive,
+  PersistentSubscription,
+  type PersistentSubscriptionOptions,
+} from '../../src/archive/client/mod.ts';
 import { Aeron, type ExclusivePublication } from '../../src/client/mod.ts';
 import type { SimulatedHost } from '../../src/platform/simulated/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
 
 export const SECOND_NS = 1_000_000_000;
 export const STREAM_ID = 33;

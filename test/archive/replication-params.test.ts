@@ -11,7 +11,7 @@ import {
 } from '../../src/archive/client/mod.ts';
 import type { GivenArchiveOptions } from '../../src/archive/server/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/mod.ts';
+import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, refusedWith, STREAM_ID } from './archive-world.ts';
 
 const SOURCE = 'aeron:udp?endpoint=10.0.0.1:8010';

@@ -12,7 +12,7 @@ import {
 import { ControlResponseCode } from '../../src/archive/codecs/mod.ts';
 import type { GivenArchiveOptions } from '../../src/archive/server/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/mod.ts';
+import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, refusedWith, STREAM_ID } from './archive-world.ts';
 import { FakeArchive } from './fake-archive.ts';
 

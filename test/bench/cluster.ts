@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OptionTable } from '../../src/agrona/mod.ts';
-import { AERON_OPTIONS } from '../../src/client/mod.ts';
+import type { OptionTable } from '../../src/agrona/internal.ts';
+import { AERON_OPTIONS } from '../../src/client/internal.ts';
 import { CONSENSUS_MODULE_OPTIONS } from '../../src/cluster/consensus/mod.ts';
-import { DRIVER_OPTIONS } from '../../src/driver/mod.ts';
+import { DRIVER_OPTIONS } from '../../src/driver/internal.ts';
 import type { Options } from '../interop/stage.ts';
 import { cpuTimeNs } from './cpu-time.ts';
 import { type Measurement, measureOf } from './measurement.ts';

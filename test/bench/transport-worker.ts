@@ -1,5 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import type { AtomicBuffer as Buffer } from '../../src/agrona/internal.ts';
+import { AtomicBuffer, createIdleStrategy } from '../../src/agrona/internal.ts';
 import { Aeron, type ExclusivePublication, type Subscription } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { Prng } from '../../src/platform/simulated/prng.ts';
@@ -23,11 +24,6 @@ interface Options {
   /** The number of round trips that are measured for each of the seconds. */
   readonly countPerSecond: string;
 }
-
-// A clone of an earlier release, as the baseline, has them in `mod`.
-const { AtomicBuffer, createIdleStrategy } = await import('../../src/agrona/internal.ts').catch(
-  () => import('../../src/agrona/mod.ts') as unknown as Promise<typeof import('../../src/agrona/internal.ts')>,
-);
 
 const { role, options, control } = workerData as { role: string; options: Options; control: SharedArrayBuffer };
 /** Word 0 is set to a value other than 0 when the benchmark has ended. */

@@ -7,10 +7,10 @@ import {
   DistinctErrorLog,
   ManyToOneRingBuffer,
   RingBufferDescriptor,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 import * as Counters from '../../src/driver/counters/stream-counters.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { CncFile, CommonContext, LossReport } from '../../src/protocol/mod.ts';
+import { CncFile, CommonContext, LossReport } from '../../src/protocol/internal.ts';
 import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 
 export const START_MS = Date.UTC(2026, 0, 2, 3, 4, 5, 678);

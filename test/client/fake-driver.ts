@@ -6,7 +6,7 @@ import {
   CountersManager,
   ManyToOneRingBuffer,
   RingBufferDescriptor,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 import {
   AeronCounters,

@@ -11,7 +11,7 @@ import {
   ImageControlledFragmentAssembler,
   ImageFragmentAssembler,
 } from '../../src/client/mod.ts';
-import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../src/protocol/mod.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../src/protocol/internal.ts';
 import { collector, payload, Stream } from './stream.ts';
 
 const { ABORT, CONTINUE } = ControlledFragmentAction;

@@ -5,8 +5,6 @@ import { BufferClaim } from '../../src/client/mod.ts';
 import {
   ClusterClient,
   type ClusterClientOptions,
-  ControlledEgressAdapter,
-  EgressAdapter,
   IngressSessionDecorator,
   SessionState,
 } from '../../src/cluster/client/mod.ts';
@@ -441,20 +439,11 @@ describe('A cluster client on the event loop', () => {
   });
 });
 
-describe('The deprecated adapters of a cluster client', () => {
-  it('poll the egress of its session, and send with a session header', async () => {
+describe('An IngressSessionDecorator', () => {
+  it('sends with a session header', async () => {
     const cluster = new FakeCluster();
     const client = await connect(cluster);
-    const { egressSubscription, ingressPublication } = client.session;
-    const seen: string[] = [];
-    const listener = {
-      onMessage: (_sessionId: number, _timestamp: bigint, buffer: AtomicBuffer, offset: number, length: number) => {
-        seen.push(buffer.getStringWithoutLength(offset, length));
-        return 'CONTINUE' as const;
-      },
-    };
-    assert.equal(new EgressAdapter(listener, 1, egressSubscription, 10).poll(), 0);
-    assert.equal(new ControlledEgressAdapter(listener, 1, egressSubscription, 10).poll(), 0);
+    const { ingressPublication } = client.session;
     const decorator = new IngressSessionDecorator().clusterSessionId(1).leadershipTermId(0);
     const message = AtomicBuffer.ofString('decorated');
     assert(decorator.offer(ingressPublication!, message, 0, message.capacity) > 0);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersManager } from '../../src/agrona/internal.ts';
 import { CommitPosition } from '../../src/cluster/service/consensus-module/commit-position.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
 

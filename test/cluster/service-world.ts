@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { AtomicBuffer, ErrorLogReader } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, ErrorLogReader } from '../../src/agrona/internal.ts';
 import { Aeron, type Subscription } from '../../src/client/mod.ts';
 import { ClusterMarkFile } from '../../src/cluster/files/mod.ts';
 import {
@@ -7,7 +7,7 @@ import {
   type GivenServiceOptions,
   ServiceContainerEngine,
 } from '../../src/cluster/service/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
+import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
 import { FakeConsensusModule } from './fake-consensus-module.ts';
 
 export const SECOND_NS = 1_000_000_000;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { appendToLabel } from '../../src/agrona/internal.ts';
 import {
   AeronError,
   AtomicBuffer,
+  appendToLabel,
   BroadcastReceiver,
   CopyBroadcastReceiver,
   CountersReader,
   ErrorLogReader,
   ManyToOneRingBuffer,
-} from '../../src/agrona/mod.ts';
+} from '../../src/agrona/internal.ts';
 import { DriverEngine, type GivenDriverOptions } from '../../src/driver/mod.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 import { type SimulatedHost, type SimulatedProcess, SimulatedWorld } from '../../src/platform/simulated/mod.ts';

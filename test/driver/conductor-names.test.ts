@@ -6,7 +6,7 @@ import { WaitingCommands } from '../../src/driver/conductor/waiting-commands.ts'
 import type { DriverContext } from '../../src/driver/driver-context.ts';
 import type { UdpChannel } from '../../src/driver/media/udp-channel.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
-import { ChannelEndpointStatus, ErrorCode, SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { ChannelEndpointStatus, ErrorCode, SystemCounterDescriptor } from '../../src/protocol/internal.ts';
 import { type CommandClient, DriverFixture, Event, MS, SECOND } from './command-client.ts';
 
 const { RESOLUTION_CHANGES, SHORT_SENDS } = SystemCounterDescriptor;

@@ -7,7 +7,7 @@ import {
   stampReceiveTime,
   validateDataPacket,
 } from '../../src/driver/streams/image/data-packet-validation.ts';
-import { DataHeaderFlyweight, HeaderFlyweight } from '../../src/protocol/mod.ts';
+import { DataHeaderFlyweight, HeaderFlyweight } from '../../src/protocol/internal.ts';
 
 const TERM_LENGTH = 64 * 1024;
 const PACKET_OFFSET = 64;

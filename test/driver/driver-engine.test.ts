@@ -4,12 +4,13 @@ import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { renderLocalNetwork, renderOptionTable, resolveOptions } from '../../src/agrona/internal.ts';
 import {
+  DRIVER_OPTIONS,
+  type DriverEngine,
   driverFilesLength,
   type GivenDriverOptions,
   validateOptions,
   validateSocketBufferLengths,
 } from '../../src/driver/internal.ts';
-import { DRIVER_OPTIONS, type DriverEngine } from '../../src/driver/mod.ts';
 import { StandInNotes } from '../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { Event, MS, SECOND, TERM_LENGTH } from './command-client.ts';

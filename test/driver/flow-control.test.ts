@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersManager } from '../../src/agrona/internal.ts';
 import {
   calculateRetransmissionLength,
   type FlowControl,
@@ -15,7 +15,12 @@ import {
 import { RECEIVERS_MAX } from '../../src/driver/flow-control/min-multicast-flow-control.ts';
 import type { UdpChannel } from '../../src/driver/media/udp-channel.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
-import { ChannelUri, ErrorFlyweight, LogBufferDescriptor, StatusMessageFlyweight } from '../../src/protocol/mod.ts';
+import {
+  ChannelUri,
+  ErrorFlyweight,
+  LogBufferDescriptor,
+  StatusMessageFlyweight,
+} from '../../src/protocol/internal.ts';
 import { encodeStatusMessage, FLOW_CONTROL_DEFAULTS, INITIAL_TERM_ID, SECOND, TERM_LENGTH } from './send-side.ts';
 
 const SOURCE = SocketAddress.of('10.0.0.2', 20700);

@@ -3,7 +3,7 @@ import { AtomicBuffer, rethrowingErrorHandler } from '../../src/agrona/internal.
 import { Aeron } from '../../src/client/mod.ts';
 import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import type { LinkFaults } from '../../src/platform/simulated/mod.ts';
-import { SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { SystemCounterDescriptor } from '../../src/protocol/internal.ts';
 import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/mod.ts';
 
 export const MS = 1_000_000;

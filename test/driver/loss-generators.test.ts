@@ -4,7 +4,7 @@ import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { createLossGenerator } from '../../src/driver/loss-injection/loss-configuration.ts';
 import type { LossGenerator } from '../../src/driver/loss-injection/loss-generator.ts';
 import type { RandomSource } from '../../src/platform/mod.ts';
-import { DataHeaderFlyweight, HeaderFlyweight, NakFlyweight } from '../../src/protocol/mod.ts';
+import { DataHeaderFlyweight, HeaderFlyweight, NakFlyweight } from '../../src/protocol/internal.ts';
 
 const random = { nextDouble: () => 0.5 } as RandomSource;
 const none = { rate: 0, seed: -1 };

@@ -54,19 +54,6 @@ describe('a media driver', () => {
     byDefault.close();
   });
 
-  it('has a directory of its own when it is embedded, unless the options name one', () => {
-    const platform = newPlatform();
-    const byDefault = CommonContext.defaultAeronDirectoryName(platform.environment);
-    for (const options of [{}, { aeronDirectoryName: undefined }]) {
-      const driver = DriverEngine.launchEmbedded({ platform, threadingMode: 'INVOKER', ...options });
-      assert(driver.aeronDirectoryName.startsWith(`${byDefault}-`), driver.aeronDirectoryName);
-      driver.close();
-    }
-    const named = DriverEngine.launchEmbedded({ platform, threadingMode: 'INVOKER', aeronDirectoryName: DIRECTORY });
-    assert.equal(named.aeronDirectoryName, DIRECTORY);
-    named.close();
-  });
-
   it('shows its version and configuration in the system counters', () => {
     const fixture = new DriverFixture({ resolverName: 'node-1' });
     const client = fixture.client();

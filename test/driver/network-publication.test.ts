@@ -11,7 +11,7 @@ import {
   SetupFlyweight,
   StatusMessageFlyweight,
   SystemCounterDescriptor,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 import { newSubscriber } from './new-subscriber.ts';
 import {
   INITIAL_TERM_ID,

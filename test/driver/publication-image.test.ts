@@ -13,7 +13,7 @@ import {
   readLossReport,
   StatusMessageFlyweight,
   SystemCounterDescriptor,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 import { newSubscriber } from './new-subscriber.ts';
 import {
   INITIAL_TERM_ID,

@@ -6,7 +6,7 @@ import { Aeron } from '../../src/client/mod.ts';
 import { DriverEngine } from '../../src/driver/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { SystemCounterDescriptor } from '../../src/protocol/internal.ts';
 import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 
 const MTU_LENGTH = 1408;

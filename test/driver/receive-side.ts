@@ -38,7 +38,7 @@ import {
   SetupFlyweight,
   StatusMessageFlyweight,
   SystemCounterDescriptor,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 import { newRawLog } from './new-raw-log.ts';
 import { newSubscriber } from './new-subscriber.ts';
 import { parseChannel } from './parse-channel.ts';

@@ -5,7 +5,7 @@ import {
   LogBufferDescriptor,
   StatusMessageFlyweight,
   SystemCounterDescriptor,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 import { INITIAL_TERM_ID, ReceiveSide, SESSION_ID, STREAM_ID, TERM_LENGTH, WINDOW_LENGTH } from './receive-side.ts';
 
 const PAYLOAD = Uint8Array.of(1, 2, 3, 4);

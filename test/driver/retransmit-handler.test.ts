@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersManager } from '../../src/agrona/internal.ts';
 import { UnicastFlowControl } from '../../src/driver/flow-control/unicast-flow-control.ts';
 import { StaticDelayGenerator } from '../../src/driver/streams/feedback-delay.ts';
 import { RetransmitHandler } from '../../src/driver/streams/network/retransmit-handler.ts';

@@ -11,7 +11,7 @@ import {
   ResponseSetupFlyweight,
   SetupFlyweight,
   SystemCounterDescriptor,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 import { MS, SECOND, SESSION_ID, SendSide, STREAM_ID, WireReceiver } from './send-side.ts';
 
 const CONTROL_ADDRESS = '10.0.0.1:20750';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, livedTime, SECOND_NS } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, livedTime, SECOND_NS } from '../../src/agrona/internal.ts';
 import { Aeron } from '../../src/client/mod.ts';
 import { DriverEngine } from '../../src/driver/mod.ts';
 import { derivedPlatform, StandInNotes } from '../../src/platform/mod.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
-import { AtomicBuffer, CountersManager } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersManager } from '../../src/agrona/internal.ts';
 import type { DriverContext } from '../../src/driver/driver-context.ts';
 import type { Feedback } from '../../src/driver/media/feedback.ts';
 import { ImageConnections } from '../../src/driver/media/image-connection.ts';

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CountersReader, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
+import { CountersReader, ManyToOneRingBuffer } from '../../src/agrona/internal.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import type { Prng } from '../../src/platform/simulated/mod.ts';
-import { CncFile } from '../../src/protocol/mod.ts';
+import { CncFile } from '../../src/protocol/internal.ts';
 import { LocalMembers } from '../cluster/local-members.ts';
 import type { NumberRanges } from '../cluster/number-ranges.ts';
 import { checkNumbers } from '../cluster/numbers-client.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { ArchiveError, ArchiveErrorCode } from '../../src/archive/mod.ts';
+import { ArchiveError, ArchiveErrorCode } from '../../src/archive/client/mod.ts';
 import { connect } from './archive-place.ts';
 import { type ArchivePlace, type Language, Stage } from './stage.ts';
 

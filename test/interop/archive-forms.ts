@@ -11,7 +11,7 @@ import {
   RecordingSignal,
   ReplayMerge,
   SourceLocation,
-} from '../../src/archive/mod.ts';
+} from '../../src/archive/client/mod.ts';
 import { Aeron } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { freePort } from '../ports.ts';
@@ -113,12 +113,11 @@ export function describeForms(title: string, language: Language): void {
       );
       const publicationId = aeron.asyncAddExclusivePublication(RECORDED_CHANNEL, stream);
       const publication = await polled('the publication', () => aeron.getExclusivePublication(publicationId));
-      const signals = archive.recordingSignalPoller;
       await polled('the signal', () => {
-        signals.poll();
-        return signals.isPollComplete && signals.recordingSignal === RecordingSignal.START;
+        poller.poll();
+        return poller.isPollComplete && poller.recordingSignal === RecordingSignal.START;
       });
-      const { recordingId } = signals;
+      const { recordingId } = poller;
       await polled('room', () => publication.offer(messageOf(0, 100)) > 0);
       await polled('the message is recorded', () => {
         const request = archive.getRecordingPosition(recordingId);
@@ -129,28 +128,16 @@ export function describeForms(title: string, language: Language): void {
       });
 
       const found: number[] = [];
-      const listing = archive.recordingDescriptorPoller;
-      const correlationId = aeron.nextCorrelationId();
-      listing.reset(correlationId, 1, (descriptor) => found.push(descriptor.recordingId));
-      assert.ok(archiveProxy.listRecording(recordingId, correlationId, controlSessionId));
-      await polled('the descriptor', () => {
-        listing.poll();
-        return listing.isDispatchComplete;
-      });
+      const listing = archive.listRecording(recordingId, (descriptor) => found.push(descriptor.recordingId));
+      await polled('the descriptor', () => listing.poll());
       assert.deepEqual(found, [recordingId]);
-      assert.equal(listing.remainingRecordCount, 0);
 
       const channels: string[] = [];
-      const subscriptions = archive.recordingSubscriptionDescriptorPoller;
-      const secondId = aeron.nextCorrelationId();
-      subscriptions.reset(secondId, 5, (descriptor) => channels.push(descriptor.strippedChannel));
-      assert.ok(archiveProxy.listRecordingSubscriptions(0, 5, 'aeron:ipc', stream, true, secondId, controlSessionId));
-      await polled('the subscription', () => {
-        subscriptions.poll();
-        return subscriptions.isDispatchComplete;
-      });
+      const subscriptions = archive.listRecordingSubscriptions(0, 5, 'aeron:ipc', stream, true, (descriptor) =>
+        channels.push(descriptor.strippedChannel),
+      );
+      await polled('the subscription', () => subscriptions.poll());
       assert.deepEqual(channels, ['aeron:ipc']);
-      assert.equal(subscriptions.remainingSubscriptionCount, 4);
 
       const counters = aeron.countersReader;
       const counterId = RecordingPos.findCounterIdByRecording(counters, recordingId, archive.archiveId);

@@ -12,7 +12,7 @@ import {
   type RecordingSubscriptionDescriptor,
   SourceLocation,
   sessionIdOfReplay,
-} from '../../src/archive/mod.ts';
+} from '../../src/archive/client/mod.ts';
 import { ChannelUri } from '../../src/protocol/mod.ts';
 import { freePort } from '../ports.ts';
 import {

@@ -1,5 +1,5 @@
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
-import { AeronArchive, type AeronArchiveOptions } from '../../src/archive/mod.ts';
+import { AeronArchive, type AeronArchiveOptions } from '../../src/archive/client/mod.ts';
 import { type ExclusivePublication, messages, type Subscription, send } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import type { ArchivePlace } from './stage.ts';

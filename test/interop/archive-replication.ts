@@ -7,7 +7,7 @@ import {
   RecordingSignal,
   type RecordingSignalEvent,
   SourceLocation,
-} from '../../src/archive/mod.ts';
+} from '../../src/archive/client/mod.ts';
 import { freePort } from '../ports.ts';
 import {
   connect,

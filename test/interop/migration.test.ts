@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import 'aeron-ts';
-import { AeronArchive, SourceLocation } from 'aeron-ts/archive';
+import { AeronArchive, SourceLocation } from 'aeron-ts';
 import { ROOT } from '../../scripts/run.ts';
 import { removeDriversOf } from '../killed-members.ts';
 import { freePort } from '../ports.ts';

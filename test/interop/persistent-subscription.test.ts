@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { skipBefore } from '../../scripts/java.ts';
-import { type AeronArchive, PersistentSubscription } from '../../src/archive/mod.ts';
+import { type AeronArchive, PersistentSubscription } from '../../src/archive/client/mod.ts';
 import { freePort } from '../ports.ts';
 import { connect, messageOf, optionsFor, publish, RECORDED_CHANNEL, streamId, until } from './archive-place.ts';
 import { type ArchivePlace, Stage } from './stage.ts';

@@ -4,7 +4,7 @@ import { AERON_VERSIONS, type AeronVersion, classPath, JAVA_OPTIONS } from '../.
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { CountersReader } from '../../src/agrona/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { CncFile, CncFileDescriptor } from '../../src/protocol/mod.ts';
+import { CncFile, CncFileDescriptor } from '../../src/protocol/internal.ts';
 import { MEMORY_DIRECTORY } from '../memory-directory.ts';
 import { freePort } from '../ports.ts';
 import { Child } from './child.ts';

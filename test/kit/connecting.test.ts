@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import { describe, it } from 'node:test';
-import { DEFAULT_AUTHENTICATOR } from '../../src/agrona/mod.ts';
+import { DEFAULT_AUTHENTICATOR } from '../../src/agrona/internal.ts';
 import { clusterIdOf } from '../../src/kit/member/node-options.ts';
 import { ledger } from './ledger.ts';
 import { SimulatedService } from './simulated-service.ts';

@@ -20,7 +20,7 @@ describe('The owner of a data directory', () => {
   const hasMarkFile = () => existsSync(join(directory, MARK_FILE));
   const startOwner = async () => {
     const program = `
-      import { ownDirectory } from '${new URL('../../src/launch/mod.js', import.meta.url)}';
+      import { ownDirectory } from '${new URL('../../src/launch/internal.js', import.meta.url)}';
       ownDirectory('${directory}', []);
       console.log('owns');
       setInterval(() => {}, 1000);`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ErrorLogReader } from '../../src/agrona/mod.ts';
+import { ErrorLogReader } from '../../src/agrona/internal.ts';
 import { ClusterMarkFile } from '../../src/cluster/files/mod.ts';
 import type { Cluster, ClusteredService } from '../../src/cluster/service/mod.ts';
 import { type Components, loadComponents } from '../../src/launch/components.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { pino } from 'pino';
-import { AeronEvent, formatError } from '../../src/agrona/mod.ts';
+import { AeronEvent, formatError } from '../../src/agrona/internal.ts';
 import { newErrorPrinter } from '../../src/launch/error-printer.ts';
 import { type LogTarget, logMessage, logTargetOf, newLog, warnTo } from '../../src/launch/log.ts';
 import { guarded, installGuard } from '../../src/platform/guard/mod.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { DRIVER_OPTIONS } from '../../src/driver/mod.ts';
+import { DRIVER_OPTIONS } from '../../src/driver/internal.ts';
 import { catchupChannelFor, withNetworkDefaults } from '../../src/launch/network-defaults.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';

@@ -5,7 +5,7 @@
  *
  * A publisher and a subscriber may have several channels, separated by blanks. The subscriber numbers them from 0.
  */
-import { AeronArchive } from 'aeron-ts/archive';
+import { AeronArchive } from 'aeron-ts';
 import { Aeron, messages, send } from 'aeron-ts/client';
 import { ArchivingMediaDriver, MediaDriver } from 'aeron-ts/launch';
 import { SMALL_DRIVER } from '../robustness/place.ts';

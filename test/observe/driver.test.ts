@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { CountersManager, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
+import { CountersManager, ManyToOneRingBuffer } from '../../src/agrona/internal.ts';
 import {
   allocatePublisherLimit,
   allocatePublisherPosition,
@@ -13,7 +13,7 @@ import { findObstacle } from '../../src/observe/held-back.ts';
 import { Observer, type PublicationView } from '../../src/observe/mod.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
-import { AeronCounters, CncFile, CncFileDescriptor, SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { AeronCounters, CncFile, CncFileDescriptor, SystemCounterDescriptor } from '../../src/protocol/internal.ts';
 
 const DIRECTORY = '/dev/shm/aeron';
 const CNC = `${DIRECTORY}/cnc.dat`;

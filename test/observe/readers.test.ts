@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { withFile } from '../../src/agrona/internal.ts';
-import { AtomicBuffer, CountersManager, DistinctErrorLog, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
+import {
+  AtomicBuffer,
+  CountersManager,
+  DistinctErrorLog,
+  ManyToOneRingBuffer,
+  withFile,
+} from '../../src/agrona/internal.ts';
 import { ArchiveMarkFile } from '../../src/archive/server/mod.ts';
 import { ClusterComponentType, ClusterMarkFile, EntryType, RecordingLog } from '../../src/cluster/files/mod.ts';
 import {
@@ -17,7 +22,7 @@ import { Memo } from '../../src/observe/memo.ts';
 import { Observer, readMaterial } from '../../src/observe/mod.ts';
 import { readServiceReport } from '../../src/observe/service-report.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
-import { CncFile, LossReport, SystemCounterDescriptor, AeronCounters as Type } from '../../src/protocol/mod.ts';
+import { CncFile, LossReport, SystemCounterDescriptor, AeronCounters as Type } from '../../src/protocol/internal.ts';
 import { fixtureFiles } from '../archive/fixtures.ts';
 import { report } from '../console/observations.ts';
 import { stream } from './views.ts';

@@ -52,7 +52,7 @@ describe('a doorbell between processes', () => {
 
   it('does not keep a process running that listens', () => {
     const program = `
-      import { nativePlatform, placeDoorbell } from '${new URL('../../src/platform/native/mod.js', import.meta.url)}';
+      import { nativePlatform, placeDoorbell } from '${new URL('../../src/platform/native/internal.js', import.meta.url)}';
       placeDoorbell('a');
       nativePlatform().doorbell('a').listen(() => console.log('rung'));
       console.log('listens');`;

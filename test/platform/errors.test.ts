@@ -32,11 +32,10 @@ describe('error codes', () => {
     assert.equal(new LotError().code === 'NO_SUCH_LOT', true);
   });
 
-  it('are found by their names, and by their names in the first release', () => {
+  it('are found by their names', () => {
     const error: unknown = new AeronError('ACTIVE_MARK_FILE', 'in use');
     assert(AeronError.hasCode(error, 'ACTIVE_MARK_FILE'));
-    assert(AeronError.hasCode(error, 'MARK_FILE_ACTIVE'));
-    assert(!AeronError.hasCode(error, 'MARK_FILE_INVALID'));
+    assert(!AeronError.hasCode(error, 'INVALID_MARK_FILE'));
     assert(!AeronError.hasCode(new Error('in use'), 'ACTIVE_MARK_FILE'));
     // @ts-expect-error
     assert(!AeronError.hasCode(error, 'toString'));

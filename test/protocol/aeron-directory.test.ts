@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createContext } from '../../src/client/context.ts';
 import { DriverEngine } from '../../src/driver/mod.ts';
-import { derivedPlatform } from '../../src/platform/mod.ts';
+import { derivedPlatform, type Platform } from '../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { CommonContext } from '../../src/protocol/mod.ts';
 
@@ -35,6 +35,9 @@ function machine(
     choose: (own?: string) => CommonContext.chooseAeronDirectory(platform, own),
   };
 }
+
+const launchEmbedded = (platform: Platform) =>
+  DriverEngine.launch({ platform, aeronDirectoryName: CommonContext.chooseAeronDirectory(platform, 'own') });
 
 describe('The directory of a new driver', () => {
   for (const [what, memoryMib, options, own, shared, reason] of [
@@ -71,18 +74,18 @@ describe('The directory of a new driver', () => {
     stuck.choose('a');
     assert.match(stuck.warnings[0]!, /\/tmp is read-only .* Set TMPDIR/);
     const { platform } = machine(64, { readOnly: '/tmp', TMPDIR: '/scratch/new' });
-    assert.match(DriverEngine.launchEmbedded({ platform }).aeronDirectoryName, /^\/scratch\/new\/aeron-ada-/);
+    assert.match(launchEmbedded(platform).aeronDirectoryName, /^\/scratch\/new\/aeron-ada-/);
   });
 
   it('is the one that the user has named', () => {
     const { platform, warnings } = machine(64);
-    const driver = DriverEngine.launchEmbedded({ platform, aeronDirectoryName: '/dev/shm/mine' });
+    const driver = DriverEngine.launch({ platform, aeronDirectoryName: '/dev/shm/mine' });
     assert.deepEqual([driver.aeronDirectoryName, warnings], ['/dev/shm/mine', []]);
   });
 
   it('causes no second warning while the driver of the first one runs', () => {
     const { platform, warnings, newProcess } = machine(64);
-    const driver = DriverEngine.launchEmbedded({ platform });
+    const driver = launchEmbedded(platform);
     CommonContext.chooseAeronDirectory(newProcess(), 'b');
     assert.equal(warnings.length, 1);
     driver.close();

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { AeronError, AtomicBuffer } from '../../src/agrona/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
-import * as protocol from '../../src/protocol/mod.ts';
+import * as protocol from '../../src/protocol/internal.ts';
 
 interface Codec {
   encode(buffer: AtomicBuffer, offset: number, message: never): number;

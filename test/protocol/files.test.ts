@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { AtomicBuffer, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, ManyToOneRingBuffer } from '../../src/agrona/internal.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
 import { SimulatedWorld } from '../../src/platform/simulated/mod.ts';

@@ -15,7 +15,7 @@ import {
   SetupFlyweight,
   StatusMessageFlyweight,
   validateFrame,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 
 const int32 = fc.integer();
 const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });

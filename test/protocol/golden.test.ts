@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
-import * as protocol from '../../src/protocol/mod.ts';
+import * as protocol from '../../src/protocol/internal.ts';
 
 /** Bytes and texts written by a version of Aeron; see test/fixtures/protocol/README.md. */
 class Fixture {

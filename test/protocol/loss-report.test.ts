@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
-import { LossReport, readLossReport } from '../../src/protocol/mod.ts';
+import { LossReport, readLossReport } from '../../src/protocol/internal.ts';
 
 const CHANNEL = 'aeron:udp?endpoint=localhost:20800';
 const SOURCE = '127.0.0.1:40123';

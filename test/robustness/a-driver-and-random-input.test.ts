@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, it } from 'node:test';
-import { AtomicBuffer, CountersReader, ErrorLogReader } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersReader, ErrorLogReader } from '../../src/agrona/internal.ts';
 import {
   type Aeron,
   type ExclusivePublication,
@@ -11,7 +11,7 @@ import {
   type Subscription,
 } from '../../src/client/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { AeronCounters, CncFile, SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { AeronCounters, CncFile, SystemCounterDescriptor } from '../../src/protocol/internal.ts';
 import { freePort } from '../ports.ts';
 import type { HostileOrders } from './hostile-main.ts';
 import { Place, until } from './place.ts';

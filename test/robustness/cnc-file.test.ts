@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Aeron, DriverTimeoutError } from '../../src/client/mod.ts';
 import { MediaDriver } from '../../src/launch/mod.ts';
-import { CncFileDescriptor } from '../../src/protocol/mod.ts';
+import { CncFileDescriptor } from '../../src/protocol/internal.ts';
 import { Place, rejection, SMALL_DRIVER, until } from './place.ts';
 
 const { CNC_VERSION_FIELD_OFFSET, META_DATA_LENGTH, START_TIMESTAMP_FIELD_OFFSET } = CncFileDescriptor;

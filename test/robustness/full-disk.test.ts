@@ -6,7 +6,7 @@ import { after, describe, it, type TestContext } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { type Publication, RegistrationError, type Subscription } from '../../src/client/mod.ts';
 import { MediaDriver } from '../../src/launch/mod.ts';
-import { ErrorCode, SystemCounterDescriptor } from '../../src/protocol/mod.ts';
+import { ErrorCode, SystemCounterDescriptor } from '../../src/protocol/internal.ts';
 import { freePort } from '../ports.ts';
 import { Place, rejection, SMALL_DRIVER, until } from './place.ts';
 

@@ -9,7 +9,7 @@ import {
   RttMeasurementFlyweight,
   SetupFlyweight,
   StatusMessageFlyweight,
-} from '../../src/protocol/mod.ts';
+} from '../../src/protocol/internal.ts';
 
 /** A stream that must not be disturbed, and whose ids the frames use. */
 export interface VictimStream {

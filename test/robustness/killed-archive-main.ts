@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
+import { AeronArchive, RecordingPos, SourceLocation } from 'aeron-ts';
 import { AtomicBuffer } from 'aeron-ts/agrona';
-import { AeronArchive, RecordingPos, SourceLocation } from 'aeron-ts/archive';
 import { Aeron } from 'aeron-ts/client';
 import { ArchivingMediaDriver } from 'aeron-ts/launch';
 import { SMALL_DRIVER } from './place.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { AtomicBuffer, ManyToOneRingBuffer } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, ManyToOneRingBuffer } from '../../src/agrona/internal.ts';
 import { type Aeron, type Publication, RegistrationError, type Subscription } from '../../src/client/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';

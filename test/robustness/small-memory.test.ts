@@ -4,13 +4,13 @@ import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it, type TestContext } from 'node:test';
 import { CounterService } from '../../samples/counter/counter-service.ts';
-import { AtomicBuffer, ErrorLogReader } from '../../src/agrona/mod.ts';
+import { AtomicBuffer, ErrorLogReader } from '../../src/agrona/internal.ts';
 import { messages, Publication, send } from '../../src/client/mod.ts';
 import { ClusterClient } from '../../src/cluster/client/mod.ts';
 import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import { ClusterNode } from '../../src/launch/mod.ts';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { CncFile } from '../../src/protocol/mod.ts';
+import { CncFile } from '../../src/protocol/internal.ts';
 import { freePort } from '../ports.ts';
 import { Place, rejection, until } from './place.ts';
 

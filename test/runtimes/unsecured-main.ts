@@ -4,8 +4,8 @@ import { connectCluster } from 'aeron-ts';
 import { connect } from 'aeron-ts/kit';
 import { httpClient } from 'aeron-ts/kit/browser';
 import { handler } from 'aeron-ts/kit/http';
-import { SocketAddress } from 'aeron-ts/platform';
 import { nativePlatform } from 'aeron-ts/platform/native';
+import { SocketAddress } from '../../src/platform/socket-address.ts';
 import type { counter } from './counter.ts';
 
 declare const Bun: { serve(options: object): { port: number; stop(isForced: boolean): Promise<void> } };

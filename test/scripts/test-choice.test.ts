@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { unjustifiedChanges } from '../../scripts/check/behavior-changes.ts';
 import { untestedGuarantees } from '../../scripts/check/guarantees.ts';
 import { ROOT } from '../../scripts/run.ts';
 import { affectedTests } from '../../scripts/test/changed-tests.ts';
@@ -138,37 +137,4 @@ describe('The check of the guarantees', () => {
   it('fails without the table', () => {
     assert.match(untestedGuarantees('# Guarantees', tests, sources, times)[0]!, /no table/);
   });
-});
-
-describe('The check of the changes of behavior', () => {
-  const files = [{ path: 'options.ts', text: "{ snapshotOnStop, property: 'aeron.mtu.length' }" }];
-  const own = '`test/scripts/test-choice.test.ts`';
-  const justified = [
-    '- A stop is quicker. Way back: `node.snapshotOnStop: true`.',
-    '- Datagrams are shorter. Way back: set `AERON_MTU_LENGTH`.',
-    `- A sum is right. Test: ${own}, "accepts a way back".`,
-  ].join('\n');
-  const problemsWith = (line: string) =>
-    unjustifiedChanges(
-      'page',
-      `# Page\n\n- Other.\n\n### Changes of behavior in 2\n\n${justified}\n\n### Changes of behavior in 1\n\n${justified}\n${line}\n\n## Next\n\n- Other.\n`,
-      files,
-    );
-
-  it('accepts a way back or a test', () => assert.deepEqual(problemsWith(''), []));
-
-  for (const [what, line, problem] of [
-    ['a line with neither', '- Calls fail early.', /'- Calls fail early.' needs either/],
-    ['a paragraph with neither', '\nCalls fail early.', /needs either/],
-    ['a way back without an option', '- Calls fail. Way back: rewrite them.', /no `option`/],
-    ['an option that does not exist', '- Calls fail. Way back: `snapshotOn`.', /no `option`/],
-    ['a file that does not exist', '- Calls fail. Test: `test/gone.test.ts`, "fails".', /no test file/],
-    ['a title that does not exist', `- Calls fail. Test: ${own}, "is gone".`, /"is gone", which is no test/],
-  ] as const) {
-    it(`fails for ${what}`, () => {
-      const problems = problemsWith(line);
-      assert.equal(problems.length, 1, problems.join('\n'));
-      assert.match(problems[0]!, problem);
-    });
-  }
 });

@@ -1,7 +1,6 @@
 import type { Cryptography, Memory } from '../../src/platform/mod.ts';
 import { nativePlatform } from '../../src/platform/native/internal.ts';
-import { NodeCryptography } from '../../src/platform/native/mod.ts';
-import { TAG_LENGTH } from '../../src/platform/native/node-cryptography.ts';
+import { NodeCryptography, TAG_LENGTH } from '../../src/platform/native/node-cryptography.ts';
 import type { TraceEvent } from '../../src/platform/simulated/mod.ts';
 
 export const MARKER = 'confidential';

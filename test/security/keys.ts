@@ -1,4 +1,4 @@
-import { NodeCryptography } from '../../src/platform/native/mod.ts';
+import { NodeCryptography } from '../../src/platform/native/node-cryptography.ts';
 import { CREDENTIALS_FORMAT, Keyring, type MemberCredentials } from '../../src/protocol/internal.ts';
 
 export const cryptography = new NodeCryptography();

@@ -15,7 +15,6 @@ import { PendingArchive } from './async-connect.ts';
 import type { Connection } from './connecting.ts';
 import { type AeronArchiveContext, type AeronArchiveOptions, createContext } from './context.ts';
 import type { ControlResponsePoller } from './control-response-poller.ts';
-import { RecordingDescriptorPoller, RecordingSubscriptionDescriptorPoller } from './descriptor-poller.ts';
 import { ArchiveError, ArchiveErrorCode } from './errors.ts';
 import { awaitRecorded } from './recorded-procedure.ts';
 import type {
@@ -24,7 +23,6 @@ import type {
   RecordingSubscriptionDescriptorConsumer,
 } from './recording-descriptor.ts';
 import type { RecordingSignalEvent } from './recording-signal.ts';
-import { RecordingSignalPoller } from './recording-signal-poller.ts';
 import { type RecordingSignalsOptions, recordingSignals } from './recording-signals.ts';
 import { type RecordingsOptions, recordings } from './recordings.ts';
 import type { ReplayParams } from './replay-params.ts';
@@ -65,9 +63,6 @@ export class AeronArchive {
   /** The id of the archive; undefined for old archives, which have none. */
   readonly archiveId: bigint | undefined;
   readonly #session: RequestSession;
-  #recordingSignalPoller: RecordingSignalPoller | undefined;
-  #recordingDescriptorPoller: RecordingDescriptorPoller | undefined;
-  #recordingSubscriptionDescriptorPoller: RecordingSubscriptionDescriptorPoller | undefined;
 
   /** Called by `AsyncConnect`; programs use `connect`. */
   constructor(connection: Connection) {
@@ -140,32 +135,6 @@ export class AeronArchive {
   /** The correlation id of the last request that a method of this client has sent. */
   get lastCorrelationId(): number {
     return this.#session.lastCorrelationId;
-  }
-
-  /** @deprecated Write `recordingSignals()`, or `pollForRecordingSignals()` in a duty cycle. */
-  get recordingSignalPoller(): RecordingSignalPoller {
-    this.#recordingSignalPoller ??= new RecordingSignalPoller(this.controlSessionId, this.#session.subscription);
-    return this.#recordingSignalPoller;
-  }
-
-  /** @deprecated Write `recordings()`, or poll the request that `listRecordings(...)` returns. */
-  get recordingDescriptorPoller(): RecordingDescriptorPoller {
-    this.#recordingDescriptorPoller ??= new RecordingDescriptorPoller(
-      this.#session.subscription,
-      this.controlSessionId,
-      this.context,
-    );
-    return this.#recordingDescriptorPoller;
-  }
-
-  /** @deprecated Await or poll the request that `listRecordingSubscriptions(...)` returns. */
-  get recordingSubscriptionDescriptorPoller(): RecordingSubscriptionDescriptorPoller {
-    this.#recordingSubscriptionDescriptorPoller ??= new RecordingSubscriptionDescriptorPoller(
-      this.#session.subscription,
-      this.controlSessionId,
-      this.context,
-    );
-    return this.#recordingSubscriptionDescriptorPoller;
   }
 
   /**

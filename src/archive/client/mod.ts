@@ -38,7 +38,7 @@
  */
 
 export { ControlResponseCode, RecordingSignal, SourceLocation } from '../codecs/mod.ts';
-export { AeronArchive } from './aeron-archive.ts';
+export { AeronArchive, type AsyncConnect } from './aeron-archive.ts';
 export { findArchiveDirectory, publishArchiveDirectory } from './archive-directory.ts';
 export { ArchiveProxy } from './archive-proxy.ts';
 export { ArchiveRequest } from './archive-request.ts';
@@ -52,12 +52,6 @@ export {
   RECORDING_EVENTS_STREAM_ID_DEFAULT,
 } from './context.ts';
 export { ControlResponsePoller } from './control-response-poller.ts';
-export { AsyncConnect } from './deprecated.ts';
-export {
-  type DescriptorPollerOptions,
-  RecordingDescriptorPoller,
-  RecordingSubscriptionDescriptorPoller,
-} from './descriptor-poller.ts';
 export { ERASE_FLAG, eraseBefore } from './erase-request.ts';
 export { ArchiveError, ArchiveErrorCode, ArchiveTimeoutError, archiveErrorCodeName } from './errors.ts';
 export { LOCAL_CONTROL_OPTIONS, type LocalArchiveOptions, localArchiveOptions } from './local-archive.ts';
@@ -74,7 +68,6 @@ export type {
 export { RecordingEventsAdapter, type RecordingEventsListener, RecordingEventsPoller } from './recording-events.ts';
 export * as RecordingPos from './recording-pos.ts';
 export type { RecordingSignalConsumer, RecordingSignalEvent } from './recording-signal.ts';
-export { RecordingSignalPoller } from './recording-signal-poller.ts';
 export type { RecordingSignalsOptions } from './recording-signals.ts';
 export type { RecordingsOptions } from './recordings.ts';
 export { ReplayMerge, type ReplayMergeParameters, ReplayMergeState } from './replay-merge.ts';

@@ -107,16 +107,6 @@ export class ArchiveEngine {
     return this.invoker.failure;
   }
 
-  /**
-   * Runs the archive in the current thread until it is closed, or `shouldStop`, which is called in each duty cycle,
-   * returns true.
-   * @deprecated Write `invoker.run(idleStrategy, shouldStop)`.
-   */
-  run(shouldStop?: () => boolean): void {
-    const { options, platform } = this.context;
-    this.invoker.run(options.idleStrategy ?? createIdleStrategy(options.idleStrategyName, platform), shouldStop);
-  }
-
   /** Stops all recordings and replays and releases the directory. Recordings end at the position reached so far. */
   close(): void {
     this.invoker.close();

@@ -56,7 +56,6 @@ export { CATALOG_FILE_NAME, replaceCatalog } from './catalog/catalog-file.ts';
 export type { NewRecording } from './catalog/catalog-format.ts';
 export { CATALOG_JOURNAL_NAME } from './catalog/catalog-journal.ts';
 export { recoverStopPosition } from './catalog/stop-position.ts';
-export { Archive } from './deprecated.ts';
 export { RecordingWriter, type RecordingWriterOptions } from './recording/recording-writer.ts';
 export type { RecordingSummary } from './recording-summary.ts';
 export { type RecordedFrameHandler, RecordingReader } from './replay/recording-reader.ts';

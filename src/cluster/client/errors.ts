@@ -9,15 +9,11 @@ export class AuthenticationError extends ClusterError {
 
 /** No session was opened within `messageTimeoutNs`. `cause` has the errors of members that could not be reached. */
 export class ConnectTimeoutError extends ClusterError {
-  /** The step that was not completed, a `ConnectState`; empty if the error was made without it. */
+  /** The step that was not completed, a `ConnectState`. */
   readonly state: string;
 
-  constructor(state: string, message: string, options?: { cause?: unknown });
-  /** @deprecated Write the state before the message. */
-  constructor(message: string, options?: { cause?: unknown });
-  constructor(first: string, second?: string | { cause?: unknown }, third?: { cause?: unknown }) {
-    const hasState = typeof second === 'string';
-    super('CLUSTER_CONNECT_TIMEOUT', hasState ? second : first, hasState ? third : second);
-    this.state = hasState ? first : '';
+  constructor(state: string, message: string, options?: { cause?: unknown }) {
+    super('CLUSTER_CONNECT_TIMEOUT', message, options);
+    this.state = state;
   }
 }

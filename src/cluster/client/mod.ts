@@ -27,7 +27,6 @@ export { AeronCluster, AsyncConnect, SessionState } from './aeron-cluster.ts';
 export { ClusterClient, type ClusterClientOptions } from './cluster-client.ts';
 export { ConnectState } from './connecting.ts';
 export { AERON_CLUSTER_OPTIONS, type AeronClusterContext, type AeronClusterOptions } from './context.ts';
-export { ControlledEgressAdapter, EgressAdapter } from './egress-adapter.ts';
 export type {
   ControlledEgressListener,
   ControlledEgressListenerExtension,

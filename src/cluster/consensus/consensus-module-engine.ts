@@ -35,15 +35,6 @@ export class ConsensusModuleEngine {
     return new ConsensusModuleEngine(createContext(given, sources));
   }
 
-  /**
-   * Runs the consensus module in the current thread until it is closed, or `shouldStop`, which is called in each duty
-   * cycle, returns true.
-   * @deprecated Write `invoker.run(idleStrategy, shouldStop)`.
-   */
-  run(shouldStop?: () => boolean): void {
-    this.invoker.run(this.context.idleStrategy, shouldStop);
-  }
-
   /** Closes the consensus module, after terminating its services. */
   close(): void {
     this.invoker.close();

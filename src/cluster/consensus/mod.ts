@@ -70,7 +70,6 @@ export { type ConsensusModuleContext, createContext as createConsensusModuleCont
 export { encodeClusterMembers, parseClusterMembers } from './core/cluster-members.ts';
 export type { Change } from './core/events.ts';
 export type { MemberList } from './core/member-list.ts';
-export { ConsensusModule } from './deprecated.ts';
 export type {
   ClusterClientSession,
   ConsensusControlState,

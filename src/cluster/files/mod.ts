@@ -29,7 +29,6 @@ export {
   type ClusterMarkFileOptions,
   readFilledHeader,
 } from './cluster-mark-file.ts';
-export { NULL_VALUE } from './deprecated.ts';
 export { type LagNote, readLagNote, writeLagNote } from './lag-note.ts';
 export {
   committedLog,

@@ -47,7 +47,6 @@ export { type GivenServiceOptions, SERVICE_OPTIONS, type ServiceOptions } from '
 export type { ServiceContext } from './api/service-options.ts';
 export { type ContainerState, containerStateOf, type ReplayStart } from './container-state.ts';
 export { continueDuringSnapshots } from './continue-during-snapshots.ts';
-export { ClusteredServiceContainer } from './deprecated.ts';
 export { ClusterTerminationError } from './errors.ts';
 export { guardedService } from './guarded-service.ts';
 export { hasBacklog } from './has-backlog.ts';

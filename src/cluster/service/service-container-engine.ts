@@ -1,4 +1,4 @@
-import { AgentInvoker, type IdleStrategy, type OptionSources, resolveOptions } from '../../agrona/internal.ts';
+import { AgentInvoker, type OptionSources, resolveOptions } from '../../agrona/internal.ts';
 import { defaultPlatform } from '../../platform/mod.ts';
 import { type GivenServiceOptions, SERVICE_OPTIONS, type ServiceOptions } from './api/container-options.ts';
 import { ClusteredServiceAgent } from './clustered-service-agent.ts';
@@ -18,11 +18,9 @@ export class ServiceContainerEngine {
   readonly options: ServiceOptions;
   /** Runs the container: call `start`, then `invoke` repeatedly, then `close`. */
   readonly invoker: AgentInvoker;
-  readonly #idleStrategy: IdleStrategy;
 
   private constructor(resources: ContainerResources) {
     this.options = resources.options;
-    this.#idleStrategy = resources.idleStrategy;
     const agent = new ClusteredServiceAgent(resources);
     this.invoker = new AgentInvoker(resources.logErrorHandler, resources.errorCounter, agent);
   }
@@ -49,15 +47,6 @@ export class ServiceContainerEngine {
 
   get isClosed(): boolean {
     return this.invoker.isClosed;
-  }
-
-  /**
-   * Runs the container in the current thread until it is closed, or `shouldStop`, which is called in each duty cycle,
-   * returns true.
-   * @deprecated Write `invoker.run(idleStrategy, shouldStop)`.
-   */
-  run(shouldStop?: () => boolean): void {
-    this.invoker.run(this.#idleStrategy, shouldStop);
   }
 
   /** Closes the container. Calls `onTerminate` of the service unless it was called before. */

@@ -24,6 +24,5 @@
  * @module aeron-ts/platform/native
  */
 
-export * from './deprecated.ts';
+export type { Platform } from '../mod.ts';
 export { nativePlatform } from './internal.ts';
-export { NodeCryptography } from './node-cryptography.ts';

@@ -1,7 +1,7 @@
 import { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { RecordingWriter, type RecordingWriterOptions } from '../../../src/archive/server/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
-import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../src/protocol/mod.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../src/protocol/internal.ts';
 
 const TERM_LENGTH = 64 * 1024;
 export const SEGMENT_LENGTH = 128 * 1024;

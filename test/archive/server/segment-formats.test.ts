@@ -409,14 +409,9 @@ describe('the names of segment files', () => {
       (name) => void disk.create(name),
     );
     assert.deepEqual(
-      [SegmentFiles.listSegments(files, DIR, 1), SegmentFiles.listDeletionsLeft(files, DIR)],
+      [SegmentFiles.listSegments(files, DIR, 1), SegmentFiles.listPendingDeletions(files, DIR)],
       [[20, 100], ['1-3.rec.del']],
     );
-    assert.deepEqual(SegmentFiles.listSegmentsAndRemains(files, DIR, 1).sort(), [
-      '1-100.rec',
-      '1-20.rec',
-      '1-3.rec.del',
-    ]);
     SegmentFiles.renameForDeletion(files, DIR, '1-20.rec');
     SegmentFiles.deleteSegment(files, DIR, '1-3.rec');
     assert.deepEqual(disk.segments, ['1-100.rec', '1-20.rec.del', `1-${2n ** 53n}.rec`, '2-0.rec']);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, crc32c } from '../../../src/agrona/mod.ts';
+import { AtomicBuffer, crc32c } from '../../../src/agrona/internal.ts';
 import { eraseSegmentFrom } from '../../../src/archive/server/administration/segment-changes.ts';
 import { Catalog, RecordingReader, type RecordingWriterOptions } from '../../../src/archive/server/mod.ts';
 import { hashBlock } from '../../../src/archive/server/segments/block-hash.ts';

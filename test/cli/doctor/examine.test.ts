@@ -5,8 +5,7 @@ import { describe as describeFindings } from '../../../src/cli/doctor/describe.t
 import { examine, findUnchecked } from '../../../src/cli/doctor/examine.ts';
 import type { Facts } from '../../../src/cli/doctor/facts.ts';
 import { checkComponents } from '../../../src/cli/doctor/running-checks.ts';
-import { driverFilesLength } from '../../../src/driver/internal.ts';
-import { DRIVER_OPTIONS } from '../../../src/driver/mod.ts';
+import { DRIVER_OPTIONS, driverFilesLength } from '../../../src/driver/internal.ts';
 import type { MemberView } from '../../../src/observe/mod.ts';
 import { SocketAddress } from '../../../src/platform/mod.ts';
 import * as Seen from '../../console/observations.ts';

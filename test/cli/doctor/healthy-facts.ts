@@ -1,7 +1,7 @@
 import { MIB, resolveOptions } from '../../../src/agrona/internal.ts';
 import type { Facts } from '../../../src/cli/doctor/facts.ts';
 import { createConsensusModuleContext } from '../../../src/cluster/consensus/mod.ts';
-import { DRIVER_OPTIONS } from '../../../src/driver/mod.ts';
+import { DRIVER_OPTIONS } from '../../../src/driver/internal.ts';
 import { SocketAddress } from '../../../src/platform/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
 

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
-import { AgentInputs } from '../../../src/agrona/internal.ts';
-import { AtomicBuffer, type AtomicCounter, CountersManager, rethrowingErrorHandler } from '../../../src/agrona/mod.ts';
+import {
+  AgentInputs,
+  AtomicBuffer,
+  type AtomicCounter,
+  CountersManager,
+  rethrowingErrorHandler,
+} from '../../../src/agrona/internal.ts';
 import {
   type Aeron,
   type BufferClaim,

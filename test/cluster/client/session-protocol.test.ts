@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import { BufferClaim, Publication, RegistrationError } from '../../../src/client/mod.ts';
 import { AeronCluster } from '../../../src/cluster/client/aeron-cluster.ts';
 import { aeronOptions, createContext } from '../../../src/cluster/client/context.ts';
-import { ControlledEgressAdapter, EgressAdapter } from '../../../src/cluster/client/egress-adapter.ts';
 import { EgressPoller } from '../../../src/cluster/client/egress-poller.ts';
 import { ConnectTimeoutError } from '../../../src/cluster/client/errors.ts';
 import { IngressSessionDecorator } from '../../../src/cluster/client/ingress-session-decorator.ts';
@@ -188,7 +186,6 @@ describe('Opening a session', () => {
         return error.message.includes(`'${ENDPOINTS}', connected to aeron:udp?endpoint=b:1`);
       },
     );
-    assert.deepEqual(...partOf(new ConnectTimeoutError('late', { cause: 1 }), { state: '', cause: 1 }));
   });
 
   it('releases what it has asked for when it is cancelled, and closes only an Aeron client that it owns', () => {
@@ -459,52 +456,6 @@ describe('An open session', () => {
 });
 
 describe('A program that manages its session itself', () => {
-  for (const Adapter of [EgressAdapter, ControlledEgressAdapter]) {
-    it(`gets all fields of its messages from an ${Adapter.name}`, () => {
-      const { session, egress } = open();
-      const heard: unknown[][] = [];
-      const hear = (...given: unknown[]) => {
-        const at = given.findIndex((each) => each instanceof AtomicBuffer);
-        const [buffer, offset, length] = given.slice(at) as [AtomicBuffer, number, number];
-        heard.push(at < 0 ? given : [...given.slice(0, at), buffer.getStringWithoutLength(offset, length)]);
-        return 'CONTINUE' as const;
-      };
-      const adapter = new Adapter(
-        { onMessage: hear, onSessionEvent: hear, onNewLeader: hear, onAdminResponse: hear },
-        ID,
-        session.egressSubscription,
-        6,
-        hear,
-      );
-      egress.send(
-        message('own', { timestamp: 9n }),
-        message('other', { clusterSessionId: 6n }),
-        message('other', { clusterSessionId: BigInt(ID + 1) }),
-        event({ correlationId: 8n, leaderMemberId: 2, code: C.EventCode.ERROR, detail: 'why' }),
-        newLeader(),
-        response({
-          correlationId: 8n,
-          requestType: C.AdminRequestType.SNAPSHOT,
-          responseCode: 2,
-          message: 'no',
-          putPayload: Buffer.from('data'),
-        }),
-        response({ clusterSessionId: 1 }),
-        FOREIGN,
-        Buffer.concat([FOREIGN, Buffer.from('body')]),
-      );
-      assert.deepEqual([adapter.poll(), adapter.poll()], [6, 3]);
-      assert.deepEqual(heard, [
-        [ID, 9n, 'own'],
-        [8, ID, 4, 2, C.EventCode.ERROR, 'why'],
-        [ID, 5, 1, ENDPOINTS],
-        [ID, 8n, C.AdminRequestType.SNAPSHOT, 2, 'no', 'data'],
-        [1, 2, 3, 4, ''],
-        [1, 2, 3, 4, 'body'],
-      ]);
-    });
-  }
-
   it('gets one message per poll from an EgressPoller, and nothing of the one before', () => {
     const { session, egress } = open();
     const poller = new EgressPoller(session.egressSubscription, 10);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, DENY_ALL } from '../../../src/agrona/mod.ts';
+import { AtomicBuffer, DENY_ALL } from '../../../src/agrona/internal.ts';
 import { AeronArchive } from '../../../src/archive/client/mod.ts';
 import { type Aeron, type ExclusivePublication, FragmentAssembler } from '../../../src/client/mod.ts';
 import {

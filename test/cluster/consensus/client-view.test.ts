@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ALLOW_ALL, DEFAULT_AUTHENTICATOR, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { ALLOW_ALL, DEFAULT_AUTHENTICATOR, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { ClusterControlToggle } from '../../../src/cluster/consensus/mod.ts';
 import { AeronCounters } from '../../../src/protocol/mod.ts';
 import { NodeWorld } from './node-world.ts';

@@ -7,7 +7,7 @@ import {
   DEFAULT_AUTHENTICATOR,
   rethrowingErrorHandler,
   SemanticVersion,
-} from '../../../src/agrona/mod.ts';
+} from '../../../src/agrona/internal.ts';
 import { Aeron } from '../../../src/client/mod.ts';
 import {
   MessageHeaderDecoder,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { AtomicBuffer, SECOND_NS } from '../../../src/agrona/internal.ts';
 import type { Image } from '../../../src/client/mod.ts';
 import { ClusterControlToggle } from '../../../src/cluster/consensus/mod.ts';
 import { type ClientSession, type Cluster, type ClusteredService, ClusterRole } from '../../../src/cluster/mod.ts';

@@ -16,7 +16,7 @@ import {
 } from '../../../src/cluster/service/mod.ts';
 import { DriverEngine } from '../../../src/driver/mod.ts';
 import type { SimulatedProcess } from '../../../src/platform/simulated/mod.ts';
-import { AeronCounters, CncFile } from '../../../src/protocol/mod.ts';
+import { AeronCounters, CncFile } from '../../../src/protocol/internal.ts';
 import { SimulatedMediaDriver, SimulatedWorld } from '../../../src/simulation/mod.ts';
 import { IDLE_NS } from '../../idle-time.ts';
 import { TextService } from '../text-service.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { AtomicBuffer, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { ChangeKind, ChangeRequestEncoder, MessageHeaderEncoder } from '../../../src/cluster/codecs/mod.ts';
 import { NodeStateFile } from '../../../src/cluster/files/mod.ts';
 import { endpointsOf } from '../../../src/simulation/member-components.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SECOND_NS } from '../../../src/agrona/mod.ts';
+import { SECOND_NS } from '../../../src/agrona/internal.ts';
 import { ClusterControlToggle } from '../../../src/cluster/consensus/mod.ts';
 import { RecordingLog } from '../../../src/cluster/files/mod.ts';
 import { AeronCounters } from '../../../src/protocol/mod.ts';

@@ -5,7 +5,7 @@ import type { Image } from '../../../src/client/mod.ts';
 import { ClusterRole, ElectionState } from '../../../src/cluster/protocol/mod.ts';
 import type { Cluster } from '../../../src/cluster/service/mod.ts';
 import type { SimulatedHost, SimulatedProcess } from '../../../src/platform/simulated/mod.ts';
-import { AeronCounters, CncFile } from '../../../src/protocol/mod.ts';
+import { AeronCounters, CncFile } from '../../../src/protocol/internal.ts';
 import {
   type ComponentWorld,
   launchArchive,

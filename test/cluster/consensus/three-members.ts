@@ -3,7 +3,7 @@ import { AtomicCounter, CountersReader } from '../../../src/agrona/mod.ts';
 import type { ClusterClientOptions } from '../../../src/cluster/client/mod.ts';
 import type { ConsensusModuleOptions } from '../../../src/cluster/consensus/mod.ts';
 import { ClusterClient, type ClusteredService } from '../../../src/cluster/mod.ts';
-import { AeronCounters, CncFile } from '../../../src/protocol/mod.ts';
+import { AeronCounters, CncFile } from '../../../src/protocol/internal.ts';
 import {
   SimulatedCluster,
   SimulatedMediaDriver,

@@ -83,8 +83,8 @@ describe('A service container', () => {
     assert.deepEqual(ClusterMarkFile.findServiceMarkFiles(c.time.platform, '/cluster'), [
       '/marks/cluster-mark-service-9.dat',
     ]);
-    c.engine.run(() => c.idles === 2);
-    assert.deepEqual([c.aeron.isClosed, c.idles], [true, 2]);
+    c.engine.close();
+    assert.equal(c.aeron.isClosed, true);
     for (const refused of ['counter', 'publication']) {
       const aeron = new FakeAeron();
       const lines: string[] = [];

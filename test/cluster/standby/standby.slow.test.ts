@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AeronError, SECOND_NS } from '../../../src/agrona/mod.ts';
+import { AeronError, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { AeronArchive } from '../../../src/archive/client/mod.ts';
 import { Aeron } from '../../../src/client/mod.ts';
 import { MemberDirectory } from '../../../src/cluster/files/mod.ts';

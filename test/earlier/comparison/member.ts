@@ -1,6 +1,6 @@
 import { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import * as Log from '../../../src/cluster/codecs/mod.ts';
-import type { ClusteredService, ServiceReplay } from '../../../src/cluster/mod.ts';
+import type { ClusteredService, ServiceReplay } from '../../../src/cluster/service/mod.ts';
 import type { Platform } from '../../../src/platform/mod.ts';
 
 export interface Entry {

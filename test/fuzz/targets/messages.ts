@@ -3,7 +3,6 @@ import {
   ControlResponsePoller,
   RecordingEventsAdapter,
   type RecordingEventsListener,
-  RecordingSignalPoller,
 } from '../../../src/archive/client/mod.ts';
 import { MessageHeaderDecoder } from '../../../src/archive/codecs/mod.ts';
 import { ControlRequests } from '../../../src/archive/server/control/control-requests.ts';
@@ -151,7 +150,6 @@ const archiveResponses: Target = {
   read(input) {
     const subscription = () => streamOf<Subscription>(input);
     new ControlResponsePoller(subscription()).poll();
-    new RecordingSignalPoller(1, subscription()).poll();
     new RecordingEventsAdapter(listener<RecordingEventsListener>(), subscription(), 1).poll();
   },
 };

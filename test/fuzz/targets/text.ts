@@ -6,7 +6,7 @@ import { parseEventLog } from '../../../src/observe/explain/event-log.ts';
 import { explain } from '../../../src/observe/explain/explain.ts';
 import { SocketAddress } from '../../../src/platform/mod.ts';
 import { SimulatedWorld } from '../../../src/platform/simulated/mod.ts';
-import { ChannelParameters, ChannelUri } from '../../../src/protocol/mod.ts';
+import { ChannelParameters, ChannelUri } from '../../../src/protocol/internal.ts';
 import { generateTypeScript, parseSchema } from '../../../src/sbe/mod.ts';
 import { bytesOf, type Target, textOf } from '../target.ts';
 

@@ -127,21 +127,6 @@ export function listPendingDeletions(files: FileSystem, archiveDir: string): str
   return files.list(archiveDir).filter((name) => DELETED_NAME.test(name));
 }
 
-/** @deprecated Write `listPendingDeletions`. */
-export function listDeletionsLeft(files: FileSystem, archiveDir: string): string[] {
-  return listPendingDeletions(files, archiveDir);
-}
-
-/**
- * Names of all segment files of a recording, with those that are about to be deleted.
- * @deprecated Write `listSegments` and `listPendingDeletions`.
- */
-export function listSegmentsAndRemains(files: FileSystem, archiveDir: string, recordingId: number): string[] {
-  return files
-    .list(archiveDir)
-    .filter((name) => parseSegmentFileName(name.replace(/\.del$/, ''))?.recordingId === recordingId);
-}
-
 /**
  * Base positions of the segments between a previous and the current start position, in ascending order. These were
  * detached; their files need not exist any more.

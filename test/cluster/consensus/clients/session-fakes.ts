@@ -1,4 +1,4 @@
-import { type AtomicBuffer, type Authenticator, DEFAULT_AUTHENTICATOR } from '../../../../src/agrona/mod.ts';
+import { type AtomicBuffer, type Authenticator, DEFAULT_AUTHENTICATOR } from '../../../../src/agrona/internal.ts';
 import type { Header } from '../../../../src/client/mod.ts';
 import {
   CloseReason,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { AtomicBuffer, CountersDescriptor } from '../../../../src/agrona/mod.ts';
+import { AtomicBuffer, CountersDescriptor } from '../../../../src/agrona/internal.ts';
 import { type Aeron, Publication, RegistrationError } from '../../../../src/client/mod.ts';
 import { PublishedSessionResponse } from '../../../../src/cluster/consensus/clients/session-response.ts';
 import { ErrorCode, NameLimit } from '../../../../src/protocol/internal.ts';

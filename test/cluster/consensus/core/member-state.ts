@@ -1,4 +1,4 @@
-import { DEFAULT_AUTHENTICATOR } from '../../../../src/agrona/mod.ts';
+import { DEFAULT_AUTHENTICATOR } from '../../../../src/agrona/internal.ts';
 import { ClientSessions } from '../../../../src/cluster/consensus/clients/client-sessions.ts';
 import { EgressPublisher } from '../../../../src/cluster/consensus/clients/egress-publisher.ts';
 import type { LogPublisher } from '../../../../src/cluster/consensus/log/log-publisher.ts';

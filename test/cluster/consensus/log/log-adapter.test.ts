@@ -8,7 +8,7 @@ import {
   SessionOpenEventEncoder,
 } from '../../../../src/cluster/codecs/mod.ts';
 import { LogAdapter, type LogListener } from '../../../../src/cluster/consensus/log/log-adapter.ts';
-import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../../src/protocol/mod.ts';
+import { DataHeaderFlyweight, FrameDescriptor, HeaderFlyweight } from '../../../../src/protocol/internal.ts';
 
 const { HEADER_LENGTH } = DataHeaderFlyweight;
 const { BEGIN_FRAG_FLAG, END_FRAG_FLAG } = FrameDescriptor;

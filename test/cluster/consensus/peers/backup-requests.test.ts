@@ -5,7 +5,7 @@ import {
   type Authenticator,
   type AuthorisationService,
   DEFAULT_AUTHENTICATOR,
-} from '../../../../src/agrona/mod.ts';
+} from '../../../../src/agrona/internal.ts';
 import {
   BackupQueryDecoder,
   ChangeRequestDecoder,

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { type Authenticator, CountersReader, type CredentialsSupplier } from '../../../../src/agrona/mod.ts';
 import { ClusterControlToggle } from '../../../../src/cluster/consensus/mod.ts';
 import { EntryType, MemberDirectory, RecordingLog } from '../../../../src/cluster/files/mod.ts';
-import { AeronCounters, CncFile } from '../../../../src/protocol/mod.ts';
+import { AeronCounters, CncFile } from '../../../../src/protocol/internal.ts';
 import { ARCHIVE_DIRECTORY, CLUSTER_DIRECTORY } from '../../../../src/simulation/member-components.ts';
 import type { SimulatedMember } from '../../../../src/simulation/mod.ts';
 import { AERON_DIRECTORY } from '../node-world.ts';
