@@ -605,7 +605,7 @@ export const COMMANDS: readonly Command[] = [
     flags: {
       'ts-imports': toggle("imports './x.ts' even if the nearest tsconfig.json does not allow it"),
       rules: oneOf(SBE_RULES)(
-        'what encode and dispatch refuse: 0.4, 0.5 or 0.6; by default, a service follows its cluster',
+        'to replay a log that does not record its SBE rules, as a backup from before 0.6.0: 0.4, 0.5 or 0.6',
       ),
     },
     summary: 'generates TypeScript codecs from an SBE schema',

@@ -22,7 +22,7 @@ export interface GeneratorOptions {
    * '.ts' for programs that Node.js runs without a build.
    */
   readonly importEnding?: '.ts' | '.js';
-  /** What `encode` and `dispatch` refuse. By default, a service follows its cluster, and other programs have the newest rules. */
+  /** For stored entries whose cluster has not recorded its rules, as in a backup from before 0.6.0: those of the version that wrote them. */
   readonly rules?: SbeRules | undefined;
 }
 

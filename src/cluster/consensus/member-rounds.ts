@@ -21,6 +21,7 @@ import type { ExtensionHost } from './extension/extension-host.ts';
 import type { ControlToggles } from './handlers/control-toggles.ts';
 import type { HealthMonitor } from './health-monitor.ts';
 import type { RecordingCopier } from './log/recording-copier.ts';
+import type { SbeRulesChange } from './log/sbe-rules-change.ts';
 import type { DiskRoom } from './member/disk-room.ts';
 import type { Liveness } from './member/liveness.ts';
 import type { MemberBase } from './member/member-base.ts';
@@ -60,6 +61,7 @@ export interface MemberRoundsParts extends MemberBase {
   /** Listeners for the archive's recording signals, other than the log. */
   readonly signalListeners: ReadonlySet<(event: RecordingSignalEvent) => void>;
   readonly toggles: ControlToggles;
+  readonly sbeRules: SbeRulesChange;
   readonly stops: StopSnapshot | undefined;
   /** The procedures that elections and snapshots have started. */
   readonly procedures: ProcedureQueue;
@@ -332,6 +334,9 @@ export class MemberRounds {
     let workCount = this.pollArchive() + peers.slowTick(nowNs);
     if (core.isLeader && !core.isInElection) {
       workCount += toggles.checkCluster();
+      if (state.is(ConsensusModuleState.ACTIVE)) {
+        this.#p.sbeRules.poll(nowNs);
+      }
     }
     workCount += clients.slowTick(nowNs);
     if (!core.isInElection && state.is(ConsensusModuleState.ACTIVE)) {

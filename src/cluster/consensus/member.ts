@@ -12,6 +12,7 @@ import { ControlToggles } from './handlers/control-toggles.ts';
 import { HealthMonitor } from './health-monitor.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { RecordingCopier } from './log/recording-copier.ts';
+import { SbeRulesChange } from './log/sbe-rules-change.ts';
 import { TermMarks } from './log/term-marks.ts';
 import { validateRecordingLog } from './log/validate-recording-log.ts';
 import { ChangeRequests } from './member/change-requests.ts';
@@ -272,6 +273,7 @@ export class Member {
       copier,
       signalListeners,
       toggles,
+      sbeRules: new SbeRulesChange({ ...base, clock: context.platform.clock, admission, log: publisher }),
       stops,
       procedures,
       background,

@@ -17,7 +17,7 @@ export interface LogIdentity {
   readonly timeline: string;
   /** The timelines that this one descends from, oldest first, with the log position up to which it equals each. */
   readonly ancestors: readonly { readonly timeline: string; readonly forkPosition: number }[];
-  /** What `encode` and `dispatch` refuse in its services, if that is known. Versions before 0.6.0 ran them until `sinceMs`. */
+  /** The SBE rules with which its log began, if they are known. Versions before 0.6.0 ran them until `sinceMs`. */
   readonly sbe?: { readonly rules: SbeRules; readonly sinceMs: number } | undefined;
 }
 

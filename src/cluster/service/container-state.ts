@@ -12,6 +12,7 @@ export interface ReplayStart {
 /** What the container of a service knows between two entries. */
 export interface ContainerState extends ReplayStart {
   readonly timeUnit: ServiceCluster['timeUnit'];
+  readonly hasNewSbeRules: boolean;
   readonly sessions: readonly (SessionParameters & { readonly isClosing: boolean })[];
 }
 
@@ -20,12 +21,14 @@ export interface ContainerState extends ReplayStart {
  * @param isInMessage whether the service is handling a message, which a replay from this state is to apply again
  */
 export function containerStateOf(cluster: Cluster, isInMessage: boolean = false): ContainerState {
-  const { logPosition, positionBeforeMessage, time, timeUnit, sessionHeader, sessions } = cluster as ServiceCluster;
+  const { logPosition, positionBeforeMessage, time, timeUnit, hasNewSbeRules, sessionHeader, sessions } =
+    cluster as ServiceCluster;
   return {
     logPosition: isInMessage ? positionBeforeMessage : logPosition,
     leadershipTermId: sessionHeader.leadershipTermId,
     timestamp: time,
     timeUnit,
+    hasNewSbeRules,
     sessions: sessions.list.map(({ id, responseStreamId, responseChannel, encodedPrincipal, isCloseRequested }) => ({
       id,
       responseStreamId,

@@ -31,8 +31,7 @@ export function sendReply(cluster: Cluster, session: ClientSession | undefined, 
     }
     const { errorHandler } = cluster instanceof ServiceCluster ? cluster : cluster.aeron.context;
     unguarded(() => errorHandler(new ClusterEvent(describeDropped(error))));
-    // The container may be of an earlier version.
-    (cluster as Partial<ServiceCluster>).sessions?.get(session.id)?.tellDropped?.(error);
+    (cluster as Partial<ServiceCluster>).sessions?.get(session.id)?.tellDropped(error);
   }
 }
 

@@ -98,8 +98,11 @@ export class ServiceReplay {
     if ('sessions' in from) {
       from.sessions.forEach(addSession);
       cluster.timeUnit = from.timeUnit;
+      cluster.hasNewSbeRules = from.hasNewSbeRules;
     } else if (snapshotImage !== undefined) {
-      cluster.timeUnit = timeUnitOf(loadContainerState(snapshotImage, cluster.idleStrategy, addSession).timeUnit);
+      const loaded = loadContainerState(snapshotImage, cluster.idleStrategy, addSession);
+      cluster.timeUnit = timeUnitOf(loaded.timeUnit);
+      cluster.hasNewSbeRules = loaded.hasNewSbeRules;
     }
     cluster.during('onStart', () => this.#service.onStart?.(cluster, snapshotImage));
   }

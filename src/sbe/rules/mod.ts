@@ -8,6 +8,8 @@
 export const SBE_RULES = ['0.4', '0.5', '0.6'] as const;
 export type SbeRules = (typeof SBE_RULES)[number];
 export const NEWEST_SBE_RULES: SbeRules = '0.6';
+/** Marks the entry of a log that ends earlier rules, in its flags, and all later snapshots, in their first reserved value. */
+export const NEW_SBE_RULES_MARK: number = 0x4000_0000;
 
 /** A value that not all rules treat alike. */
 export interface DisputedValue {

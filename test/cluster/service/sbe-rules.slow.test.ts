@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SECOND_NS } from '../../../src/agrona/internal.ts';
+import { rethrowingErrorHandler, SECOND_NS } from '../../../src/agrona/internal.ts';
 import { beginTimeline, MemberDirectory, readIdentityRecord, writeIdentity } from '../../../src/cluster/files/mod.ts';
-import { ClusterClient } from '../../../src/cluster/mod.ts';
-import { verifiedService } from '../../../src/cluster/service/mod.ts';
+import { type Cluster, ClusterClient } from '../../../src/cluster/mod.ts';
+import { readSnapshot, verifiedService, writeSnapshot } from '../../../src/cluster/service/mod.ts';
 import { recordEarlierRules } from '../../../src/launch/member/earlier-rules.ts';
+import { LogCopy } from '../../../src/replay/log-copy.ts';
 import type { SbeRules } from '../../../src/sbe/rules/mod.ts';
 import { restart } from '../../../src/simulation/disturb.ts';
 import { CLUSTER_DIRECTORY } from '../../../src/simulation/member-components.ts';
@@ -32,10 +33,10 @@ class TestCluster {
   #clients = 0;
 
   /** Starts the members that do not run. */
-  async start(rules?: SbeRules, isVerified = true, memberCount = 1) {
+  async start(rules?: SbeRules, isVerified = true, memberCount = 1, absentId?: number) {
     this.#code = { name: `${rules}`, codec: await load(SCHEMA, 'messages', { rules }), isVerified };
     this.errors = '';
-    for (const member of this.cluster?.members.filter(({ isRunning }) => !isRunning) ?? []) {
+    for (const member of this.cluster?.members.filter(({ id, isRunning }) => !isRunning && id !== absentId) ?? []) {
       member.kill();
       restart(this.cluster, member);
     }
@@ -45,7 +46,8 @@ class TestCluster {
       newService: (id) => this.#newService(id),
       onError: (_id, _component, error) => (this.errors += `${error}\n`),
     });
-    const isSettled = () => this.cluster.members.every(({ electionState }) => electionState === 17);
+    const isSettled = () =>
+      this.cluster.members.every(({ id, electionState }) => id === absentId || electionState === 17);
     assert(await this.world.settleUntil(() => /refuses to serve/.test(this.errors) || isSettled(), 60 * SECOND_NS));
     await this.world.settleUntil(() => false, SECOND_NS / 4);
   }
@@ -83,10 +85,28 @@ class TestCluster {
     }
   }
 
-  #newService(id: number) {
+  /** Replays the files of member 0 as `verify-determinism` does, from its latest snapshot up to a position. */
+  replayedBalance(from: number): number {
+    const { platform, directory } = this.files(0);
+    const clusteredService = this.#newService(this.cluster.members.length, false);
+    const copy = new LogCopy(platform, directory, { clusteredService }, rethrowingErrorHandler, from);
+    copy.follow(this.cluster.members[0]!.commitPosition!);
+    copy.close();
+    return this.balances.pop()!;
+  }
+
+  #newService(id: number, isMember = true) {
     const { name, codec, isVerified } = this.#code;
     this.balances[id] = 0;
+    let container: Cluster;
     const service: Parameters<typeof verifiedService>[0] = {
+      onStart: (cluster, image) => {
+        container = cluster;
+        const Deposit = ({ amount }: { amount: number }) => (this.balances[id] = amount);
+        readSnapshot(cluster, image, (...bytes) => codec['dispatch'](...bytes, { Deposit, otherwise() {} }));
+      },
+      onTakeSnapshot: (publication) =>
+        writeSnapshot(container, publication, [codec['encode']('Deposit', { amount: this.balances[id] })]),
       onSessionMessage: (session, _time, buffer, offset, length) => {
         const Deposit = ({ amount }: { amount: number }) => {
           codec['encode']('Deposit', { amount, note: amount === 10 ? '' : 'booked' });
@@ -100,7 +120,7 @@ class TestCluster {
         }
       },
     };
-    return isVerified ? verifiedService(service, { code: name }) : service;
+    return isVerified && isMember ? verifiedService(service, { code: name }) : service;
   }
 }
 
@@ -132,10 +152,11 @@ describe('the SBE rules of a cluster', () => {
   });
 
   for (const rules of ['0.4', '0.5'] as const) {
-    it(`stay ${rules} after an upgrade, also on a member that lost its disk`, async () => {
+    it(`are ${rules} for stored entries and the newest for new ones, also on a member that lost its disk`, async () => {
       const site = await storedBy(rules, { memberCount: 3 });
       site.upgrade();
       await site.start();
+      await site.depositRound();
       const follower = site.cluster.members.find(({ isLeader }) => !isLeader)!;
       await site.stop([follower]);
       const { platform, directory } = site.files(follower.id);
@@ -143,8 +164,8 @@ describe('the SBE rules of a cluster', () => {
       platform.files.removeTree(directory.archiveDir);
       await site.start();
       await site.depositRound();
-      assert.deepEqual(site.balances, Array(3).fill(2 * ROUND[rules]));
-      assert.equal(/Deposit.amount is outside a limit.*a new cluster would refuse/.test(site.errors), rules === '0.4');
+      assert.deepEqual(site.balances, Array(3).fill(ROUND[rules] + 2 * ROUND['0.6']));
+      assert.equal(/Deposit.amount is outside a limit.*correct the schema/.test(site.errors), rules === '0.4');
     });
 
     it(`are asked for if a backup of ${rules} does not have them, and the advice restores the balance`, async () => {
@@ -175,7 +196,7 @@ describe('the SBE rules of a cluster', () => {
     platform.files.removeTree(directory.archiveDir);
     await site.start();
     await site.depositRound();
-    assert.deepEqual(site.balances, [222, 222, 222]);
+    assert.deepEqual(site.balances, [122, 122, 122]);
   });
 
   it('survive a restore', async () => {
@@ -184,19 +205,40 @@ describe('the SBE rules of a cluster', () => {
     beginTimeline(site.files(0).directory, site.files(0).directory, 0);
     await site.start();
     await site.depositRound();
-    assert.deepEqual(site.balances, [222]);
+    assert.deepEqual(site.balances, [122]);
   });
 
-  it('change on request only for new entries', async () => {
+  it('end also for codecs that state them', async () => {
     const site = await storedBy('0.4');
     site.upgrade();
-    await site.start('0.6');
+    await site.start('0.4');
     await site.depositRound();
     assert.deepEqual(site.balances, [111 + 11]);
-    assert.match(site.errors, /changed from SBE rules 0.4 to 0.6 right after its upgrade/);
+  });
+
+  it('stay the newest after a snapshot, which keeps a value that only the earlier ones accept', async () => {
+    const site = await storedBy('0.4');
+    site.upgrade();
+    await site.start();
+    await site.depositRound();
+    site.cluster.leader!.takeSnapshot();
+    await site.world.settleUntil(() => false, SECOND_NS);
+    await site.depositRound();
+    assert.deepEqual([site.replayedBalance(0), site.replayedBalance(Infinity)], [133, 133]);
     await site.stop();
-    await site.start('0.5');
-    assert.match(site.errors, /ANSWERS_CHANGED.*the code of the service has changed/);
+    await site.start();
+    assert.deepEqual(site.balances, [133]);
+    assert.equal(site.errors, '', 'no entry of the earlier rules is replayed');
+  });
+
+  it('stay while a member is missing, and then end at one entry on all', async () => {
+    const site = await storedBy('0.5', { memberCount: 3 });
+    site.upgrade();
+    await site.start(undefined, true, 3, 2);
+    await site.depositRound();
+    await site.start();
+    await site.depositRound();
+    assert.deepEqual(site.balances, Array(3).fill(1 + 1 + 11));
   });
 
   it('are guessed for a new message, which must not stop a cluster, until the guess proves wrong', async () => {

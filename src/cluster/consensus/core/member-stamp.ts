@@ -23,6 +23,8 @@ export interface MemberStamp extends IdentityRecord {
   readonly marks?: readonly TermMark[] | undefined;
   /** When a leader announces its term: its file `skipped-calls`, which a member needs to apply the log from the start. */
   readonly skippedCalls?: string | undefined;
+  /** In a cluster with earlier SBE rules: set if its services know the entry that ends them. */
+  readonly changesSbeRules?: true | undefined;
 }
 
 /** Returns undefined if the text is invalid. */

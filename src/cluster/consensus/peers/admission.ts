@@ -26,7 +26,7 @@ import { quorumThreshold } from '../core/quorum.ts';
 import type { Standing } from '../core/read-quorum.ts';
 import { VotingRight } from '../core/voting-right.ts';
 import type { Roster } from '../member/roster.ts';
-import { type IdSource, MemberIdentity } from './member-identity.ts';
+import { hasEarlierSbeRules, type IdSource, MemberIdentity } from './member-identity.ts';
 
 /** A member that cannot vote and finds no leader says so after the first of these times, and repeats it after the second. */
 const FIRST_REPORT_NS = 5 * SECOND_NS;
@@ -118,8 +118,14 @@ export class Admission {
       voters: roster.voters.map(({ id }) => id),
       unstamped: [...this.#unstamped],
       marks: this.#base.marks?.list.slice(-MAX_SENT_MARKS),
+      ...(hasEarlierSbeRules(this.identity.record) && { changesSbeRules: true as const }),
     };
     return Object.assign(standing, this.identity.record);
+  }
+
+  /** The latest stamp of another member, unless that is refused. */
+  stampOf(memberId: number): MemberStamp | undefined {
+    return this.#stamps.get(memberId);
   }
 
   /** Whether another member counts this one among the voters. */

@@ -13,6 +13,11 @@ export type IdSource = Pick<RandomSource, 'nextInt32'>;
 
 const NEW_SBE: IdentityRecord['sbe'] = { rules: NEWEST_SBE_RULES, sinceMs: 0 };
 
+/** Whether a log may have begun with other SBE rules than the newest. */
+export function hasEarlierSbeRules({ timeline, sbe }: IdentityRecord): boolean {
+  return timeline !== undefined && sbe?.rules !== NEWEST_SBE_RULES;
+}
+
 /**
  * The identity file of a member, and its part in agreeing on the ids. That is single-decree Paxos, with the ballot of
  * the election as its first phase, so that the log stays as upstream writes it:

@@ -7,6 +7,7 @@ import {
   SemanticVersion,
 } from '../../../agrona/internal.ts';
 import { ControlledFragmentAction, type Header } from '../../../client/internal.ts';
+import { NEW_SBE_RULES_MARK } from '../../../sbe/rules/mod.ts';
 import {
   ClusterAction,
   ClusterActionRequestDecoder,
@@ -188,6 +189,7 @@ export class ServiceLogHandler {
     const { cluster } = this;
     cluster.logPosition = event.logPosition();
     cluster.time = event.timestamp();
+    cluster.hasNewSbeRules ||= event.flags() === NEW_SBE_RULES_MARK;
     if (event.action() === ClusterAction.SNAPSHOT) {
       const flags = event.flags();
       const isForAll = flags === ClusterActionFlags.DEFAULT || flags === ClusterActionRequestDecoder.FLAGS_NULL;

@@ -12,11 +12,9 @@ import { ClusterRole } from '../../protocol/mod.ts';
 import type { ClusteredService } from '../api/clustered-service.ts';
 import type { ServiceCluster } from '../state/service-cluster.ts';
 
-/** Those of the previous version, which is the one that may run in the same cluster. */
+/** Stored entries depend on it. */
 const GUESS: SbeRules = '0.5';
 const READ_INTERVAL_MS = 1000;
-/** How long after this member's upgrade the others may still run the earlier version. */
-const UPGRADE_MS = 3_600_000;
 const HOW_TO_STATE =
   'In the build, give `aeron sbe` the flag `--rules 0.4` if aeron-ts 0.4.0 wrote this data, or `--rules 0.5` if a later version ' +
   'did, and restart all members. Choose carefully: the wrong rules change the state without an error';
@@ -24,10 +22,11 @@ const HOW_TO_STATE =
 /**
  * Chooses the rules for a value that versions of `encode` and `dispatch` treat differently. The first line that fits decides:
  *
+ *     the log has ended the earlier rules: see `SbeRulesChange`            ─▶ the newest
  *     an earlier version has applied the entry, and its rules are recorded ─▶ those
  *     the generated code states rules                                      ─▶ those
  *     the cluster has recorded rules                                       ─▶ those
- *     this is a standby, whose members may still record them               ─▶ the service waits for those
+ *     this is a standby, whose snapshots the members may load              ─▶ it stops
  *     the entry is new, or this member has guessed before                  ─▶ a guess, with a warning
  *     otherwise, its confirmed result is unknown                           ─▶ the member refuses to serve
  */
@@ -41,7 +40,6 @@ class RuleChoice {
   readonly #warned = new Set<string>();
   #recorded: IdentityRecord['sbe'];
   #hasGuessed = false;
-  #isWaiting = false;
   #readMs = -Infinity;
 
   constructor(cluster: ServiceCluster, replayedDir: string | undefined) {
@@ -52,9 +50,21 @@ class RuleChoice {
     this.#startMs = clock.epochTimeMs();
   }
 
-  readonly choose: ChooseRules = (value, stated) => {
+  readonly choose: ChooseRules = (value, stated) =>
+    this.#cluster.hasNewSbeRules ? NEWEST_SBE_RULES : this.#refusing(() => this.#choose(value, stated));
+
+  /** The state may still have values that only rules 0.4 accept, and a snapshot must keep them. */
+  readonly chooseForSnapshot: ChooseRules = (value, stated) => {
+    if (!this.#cluster.hasNewSbeRules) {
+      return this.choose(value, stated);
+    }
+    const first = this.#refusing(() => this.#read(true)?.rules ?? stated ?? '0.4');
+    return first === '0.4' || stated === '0.4' ? '0.4' : NEWEST_SBE_RULES;
+  };
+
+  #refusing(choose: () => SbeRules): SbeRules {
     try {
-      return unguarded(() => this.#choose(value, stated));
+      return unguarded(choose);
     } catch (cause) {
       this.#cluster.results?.markUnknown();
       const code = AeronError.is(cause) ? `${cause.code}: ` : '';
@@ -64,18 +74,12 @@ class RuleChoice {
           : new AgentTerminationError(`${code}${messageOf(cause)}`, { cause });
       throw this.refusal;
     }
-  };
+  }
 
   #choose({ kind, path }: DisputedValue, stated: SbeRules | undefined): SbeRules {
     const timeMs = timestampMs(this.#cluster.time);
     const recorded = this.#read(stated !== undefined || this.#hasGuessed || !this.#isMember);
     if (stated !== undefined && (recorded === undefined || timeMs >= recorded.sinceMs)) {
-      if (recorded !== undefined && recorded.rules !== stated && timeMs < recorded.sinceMs + UPGRADE_MS) {
-        this.#warn(
-          `this member has changed from SBE rules ${recorded.rules} to ${stated} right after its upgrade. Members diverge unless ` +
-            'all were stopped for that change. In a rolling upgrade, remove `--rules`, upgrade the others, and then run `aeron repair` for this member',
-        );
-      }
       return stated;
     }
     const what = `${path.replace(/\[\d+\]/g, '[]')} ${kind === 'limit' ? 'is outside a limit of the schema' : 'has its null value'}`;
@@ -87,9 +91,7 @@ class RuleChoice {
         return GUESS;
       }
       const problem = `${what}. Versions of aeron-ts treat that differently, and the data does not say which one this cluster follows`;
-      return !this.#hasGuessed && this.#directory.has('followed-members')
-        ? this.#awaitRules(problem)
-        : this.#guess(problem, timeMs);
+      return this.#guess(problem, timeMs);
     }
     if (this.#hasGuessed && recorded.rules === '0.4') {
       throw new AeronError(
@@ -100,38 +102,23 @@ class RuleChoice {
     }
     if (recorded.rules === '0.4' && kind !== 'empty-text' && stated === undefined) {
       this.#warn(
-        `${what}, which a new cluster would refuse. This one keeps the SBE rules of aeron-ts 0.4.0. To change them, give ` +
-          '`aeron sbe` the flag `--rules 0.6`, stop all members and start them. `--rules 0.4` keeps them without this warning',
+        `${what}. The SBE rules of aeron-ts 0.4.0 accept that, but they end when all members run this version. Then such a value ` +
+          'is refused, so correct the schema or the code that writes it',
       );
     }
     return recorded.rules;
   }
 
-  /** A standby is upgraded before its members. It must not guess, because they may load its snapshots. */
-  #awaitRules(problem: string): SbeRules {
-    const { idleStrategy, logPosition } = this.#cluster;
-    const advice = `${HOW_TO_STATE}, and also this standby`;
-    // Java members have no identity, and never send rules. Background work runs during the wait, and cannot wait again.
-    if (this.#isWaiting || readIdentityRecord(this.#directory).cluster === undefined) {
-      throw new AeronError(
-        'ANSWERS_CHANGED',
-        `this standby stops at log position ${logPosition}: ${problem}. ${advice}`,
-      );
-    }
-    this.#warn(
-      `the service of this standby waits at log position ${logPosition}: ${problem}. The standby still copies the log, and its ` +
-        `service continues when the members run this version of aeron-ts. If they already do: ${advice}`,
-    );
-    this.#isWaiting = true;
-    while (this.#read(true) === undefined) {
-      idleStrategy.idle(0);
-    }
-    return this.#recorded!.rules;
-  }
-
   #guess(problem: string, timeMs: number): SbeRules {
     const { aeron, logPosition, role } = this.#cluster;
     if (!this.#hasGuessed) {
+      if (this.#directory.has('followed-members')) {
+        throw new AeronError(
+          'ANSWERS_CHANGED',
+          `this standby stops at log position ${logPosition}: ${problem}. Start it again when the members run this version of ` +
+            `aeron-ts. If they already do: ${HOW_TO_STATE}, and also this standby`,
+        );
+      }
       if (timeMs < this.#startMs && role !== ClusterRole.LEADER) {
         throw new AeronError(
           'ANSWERS_CHANGED',
@@ -182,10 +169,13 @@ export function withSbeRules(service: ClusteredService, replayedDir?: string): C
     }
   };
   const scoped =
-    <Given extends unknown[], Result>(callback: (...given: Given) => Result) =>
+    <Given extends unknown[], Result>(
+      callback: (...given: Given) => Result,
+      chooser: 'choose' | 'chooseForSnapshot' = 'choose',
+    ) =>
     (...given: Given): Result => {
       const outer = sbeScope.choose;
-      sbeScope.choose = choice?.choose;
+      sbeScope.choose = choice?.[chooser];
       try {
         return callback(...given);
       } finally {
@@ -195,7 +185,7 @@ export function withSbeRules(service: ClusteredService, replayedDir?: string): C
   return {
     onStart(cluster, snapshotImage) {
       choice = new RuleChoice(cluster as ServiceCluster, replayedDir);
-      return scoped(() => service.onStart?.(cluster, snapshotImage))();
+      return scoped(() => service.onStart?.(cluster, snapshotImage), 'chooseForSnapshot')();
     },
     // Does what `scoped` does, without allocating an array.
     onSessionMessage(session, timestamp, buffer, offset, length, header) {
@@ -210,7 +200,7 @@ export function withSbeRules(service: ClusteredService, replayedDir?: string): C
     onSessionOpen: scoped((...given) => service.onSessionOpen?.(...given)),
     onSessionClose: scoped((...given) => service.onSessionClose?.(...given)),
     onTimerEvent: scoped((...given) => service.onTimerEvent?.(...given)),
-    onTakeSnapshot: scoped((publication) => service.onTakeSnapshot?.(publication)),
+    onTakeSnapshot: scoped((publication) => service.onTakeSnapshot?.(publication), 'chooseForSnapshot'),
     onNewLeadershipTermEvent: scoped((term) => service.onNewLeadershipTermEvent?.(term)),
     onRoleChange: scoped((role) => service.onRoleChange?.(role)),
     onTerminate: (cluster) => service.onTerminate?.(cluster),

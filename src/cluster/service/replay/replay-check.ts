@@ -15,7 +15,7 @@ const RECORDS_PER_SEGMENT = 64 * 1024;
 const THROWN: number = 0x7468_726f;
 /** The low half of a record whose high half covers only the reply to the sender. */
 const PARTIAL: number = 0x7061;
-/** Members of 0.6.0 report results that depend on the role. As another program, they and this one only warn about each other. */
+/** Part of the hash by which members know that they run the same program. */
 const COMPARISON_FORMAT: number = 2;
 
 export interface ReplayCheckOptions {

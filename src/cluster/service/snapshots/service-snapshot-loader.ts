@@ -6,6 +6,7 @@ import {
   ImageControlledFragmentAssembler,
 } from '../../../client/internal.ts';
 import { sbeBuffer } from '../../../sbe/mod.ts';
+import { NEW_SBE_RULES_MARK } from '../../../sbe/rules/mod.ts';
 import {
   ClientSessionDecoder,
   ClusterTimeUnit,
@@ -31,6 +32,7 @@ const FRAGMENT_LIMIT = 10;
 export class ServiceSnapshotLoader {
   appVersion = 0;
   timeUnit: ClusterTimeUnit = ClusterTimeUnit.NULL_VAL;
+  hasNewSbeRules: boolean = false;
   private readonly marks = new SnapshotMarkReader(SnapshotType.SERVICE);
   private readonly image: Image;
   private readonly onSession: (session: SessionParameters) => void;
@@ -80,6 +82,7 @@ export class ServiceSnapshotLoader {
       case SnapshotMark.BEGIN:
         this.appVersion = marker.appVersion();
         this.timeUnit = marker.timeUnit();
+        this.hasNewSbeRules = frame.reservedValue === BigInt(NEW_SBE_RULES_MARK);
         return CONTINUE;
       case SnapshotMark.END:
         if (frame.reservedValue === MORE_FOLLOWS) {

@@ -16,6 +16,7 @@ import {
 import { SourceLocation } from '../../../archive/codecs/mod.ts';
 import { Adding, type ExclusivePublication, type Image } from '../../../client/internal.ts';
 import { ChannelUri } from '../../../protocol/internal.ts';
+import { NEW_SBE_RULES_MARK } from '../../../sbe/rules/mod.ts';
 import { ClusterTimeUnit, SnapshotMark } from '../../codecs/mod.ts';
 import { discardRecording, type SnapshotMarks, timeUnitOf } from '../../protocol/mod.ts';
 import type { ClientSession } from '../api/client-session.ts';
@@ -32,6 +33,7 @@ import { awaitsFirstMessage, MORE_FOLLOWS, markingServices, truncated } from './
 export interface ContainerState {
   readonly marks: SnapshotMarks;
   readonly sessions: readonly ClientSession[];
+  readonly hasNewSbeRules: boolean;
 }
 
 /**
@@ -91,9 +93,9 @@ export class ServiceSnapshots {
 
   /** The present state of the container, for a snapshot at this position. */
   stateAt(logPosition: number, leadershipTermId: number): ContainerState {
-    const { context, sessions, timeUnit = ClusterTimeUnit.MILLIS } = this.cluster;
+    const { context, hasNewSbeRules, sessions, timeUnit = ClusterTimeUnit.MILLIS } = this.cluster;
     const marks = { logPosition, leadershipTermId, timeUnit, appVersion: context.appVersion };
-    return { marks, sessions: [...sessions.list] };
+    return { marks, sessions: [...sessions.list], hasNewSbeRules };
   }
 
   /**
@@ -189,9 +191,10 @@ export class ServiceSnapshots {
     this.checkRecording?.();
   }
 
-  private writeContainer(publication: ExclusivePublication, { marks, sessions }: ContainerState, atEnd: bigint): void {
+  private writeContainer(publication: ExclusivePublication, state: ContainerState, atEnd: bigint): void {
+    const { marks, sessions, hasNewSbeRules } = state;
     const taker = new ServiceSnapshotTaker(publication, this.cluster.idleStrategy);
-    taker.mark(SnapshotMark.BEGIN, marks);
+    taker.mark(SnapshotMark.BEGIN, marks, BigInt(hasNewSbeRules ? NEW_SBE_RULES_MARK : 0));
     for (const session of sessions) {
       taker.session(session);
     }
@@ -244,6 +247,7 @@ export class ServiceSnapshots {
       );
     }
     cluster.timeUnit = timeUnitOf(loader.timeUnit);
+    cluster.hasNewSbeRules = loader.hasNewSbeRules;
   }
 
   private await<T>(steps: Steps<T>): T {

@@ -38,6 +38,8 @@ export class ServiceCluster implements Cluster {
   /** The value of `logPosition` before the latest session message. */
   positionBeforeMessage: number = -1;
   timeUnit: ClusterTimeUnit | undefined;
+  /** Whether the log has had the entry that ends earlier SBE rules. */
+  hasNewSbeRules: boolean = false;
   maxMessageLength = Number.POSITIVE_INFINITY;
   readonly context: ServiceContext;
   readonly aeron: Aeron;
