@@ -81,7 +81,18 @@ const code = {
     'service-in-thread': 'src/kit/service-in-thread.ts',
   },
   platform: 'node',
-  external: ['@sqlite.org/sqlite-wasm', 'acorn', 'age-encryption', 'aws4fetch', /^csv-parse/, 'esbuild', 'ignore', 'jose', /^modern-tar/, 'ws'],
+  external: [
+    '@sqlite.org/sqlite-wasm',
+    'acorn',
+    'age-encryption',
+    'aws4fetch',
+    /^csv-parse/,
+    'esbuild',
+    'ignore',
+    'jose',
+    /^modern-tar/,
+    'ws',
+  ],
   transform: { target: 'node26' },
   // Whoever imports something of these modules loads all of it. Otherwise there would be three times as many files.
   treeshake: { moduleSideEffects: [{ test: pathPattern(`/src/(${modules.join('|')})/`), sideEffects: true }] },
@@ -113,7 +124,6 @@ const consolePage = {
 /** The client of a gateway, in one file that shares nothing with the others: a page loads only what it needs. */
 const browserClient = {
   input: { 'kit-browser': 'src/kit/remote/mod.ts' },
-  external: ['ws'],
   platform: 'browser',
   transform: { target: 'es2022' },
   treeshake: { moduleSideEffects: false },

@@ -153,7 +153,6 @@ const MODULES: Readonly<Record<string, Module>> = {
   'kit/remote': {
     imports: ['platform', 'kit/definition', 'kit/encoding', 'kit/wire'],
     access: 'globals',
-    libraries: ['ws'],
   },
   'kit/react': { imports: ['kit/definition', 'kit/wire'], access: 'globals', libraries: ['react'] },
   'kit/http': {
@@ -185,10 +184,15 @@ const MODULES: Readonly<Record<string, Module>> = {
     imports: 'all',
     folders: 'backup store continuous',
     access: 'node',
-    libraries: ['acorn', 'age-encryption', 'aws4fetch', 'esbuild'],
+    libraries: ['acorn', 'age-encryption', 'aws4fetch', 'esbuild', 'modern-tar'],
   },
   'operations/temporary': { imports: ['platform', 'agrona', 'platform/native'], access: 'node' },
-  deployment: { imports: 'all', folders: 'artifact tasks machines kubernetes', access: 'node', libraries: ['acorn'] },
+  deployment: {
+    imports: 'all',
+    folders: 'artifact tasks machines kubernetes',
+    access: 'node',
+    libraries: ['acorn', 'ignore', 'modern-tar'],
+  },
   dev: { imports: 'all', access: 'node', libraries: ['esbuild'] },
   'simulation/test-log': { imports: ['platform', 'agrona'], access: 'globals' },
   simulation: { imports: 'all', folders: 'testing' },

@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { nodeOf } from '../node-version.ts';
 import { ROOT } from '../run.ts';
 import { type Group, SIMULATION_FLAGS } from './test-groups.ts';
 import type { Report } from './test-reporter.ts';
@@ -15,6 +14,8 @@ const GRACE_MS = 10_000;
 const MAX_OUTPUT_LENGTH = 8000;
 /** The summary repeats this many lines of each failure. */
 const SUMMARY_LINES = 30;
+/** Tests start hundreds of processes, so these share compiled code. */
+const NODE_COMPILE_CACHE = join(ROOT, '.cache', 'compiled');
 
 type FileResult = Record<'pass' | 'fail' | 'skipped', string[]>;
 
@@ -39,21 +40,20 @@ export async function runTests(
   const startMs = performance.now();
   const fileCount = groups.flatMap(({ names }) => names).length;
   const results: FileResult[] = [];
-  const onFile = ({ node }: Group, name: string, result: FileResult, time: Time) => {
-    const title = node === undefined ? name : `${name} (Node.js ${node})`;
-    const fail = result.fail.map((text) => `FAILED ${title}: ${text}`);
+  const onFile = (name: string, result: FileResult, time: Time) => {
+    const fail = result.fail.map((text) => `FAILED ${name}: ${text}`);
     if (fail.length === 0) {
       onTime?.(name, time);
     }
     const progress = `[${results.push({ ...result, fail })}/${fileCount}]`.padStart(9);
-    const line = `${progress} ${fail.length > 0 ? '✖' : '✔'} ${time.wall.toFixed(1).padStart(5)} s  ${title}`;
+    const line = `${progress} ${fail.length > 0 ? '✖' : '✔'} ${time.wall.toFixed(1).padStart(5)} s  ${name}`;
     print([line, ...result.skipped.map((text) => `          skipped: ${text}`), ...fail].join('\n'));
   };
   const work = async (queue: Group[]) => {
     for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
       for (let rest = group.names; rest.length > 0;) {
         const names = group.isIsolated ? rest.slice(0, 1) : rest;
-        rest = rest.slice(await runProcess({ ...group, names }, hangMs, onFile.bind(undefined, group)));
+        rest = rest.slice(await runProcess({ ...group, names }, hangMs, onFile));
       }
     }
   };
@@ -74,14 +74,13 @@ export async function runTests(
 
 /** Returns the number of files that the process has reached: not all, if one crashed or hung. */
 async function runProcess(
-  { names, node, isSimulated }: Group,
+  { names, isSimulated }: Group,
   hangMs: number,
   onFile: (name: string, result: FileResult, time: Time) => void,
 ): Promise<number> {
   const reporter = `--test-reporter=${new URL('./test-reporter.js', import.meta.url)}`;
-  const program = node === undefined ? process.execPath : nodeOf(node);
   const child = spawn(
-    program,
+    process.execPath,
     [
       ...(isSimulated ? SIMULATION_FLAGS : []),
       reporter,
@@ -92,7 +91,7 @@ async function runProcess(
       cwd: ROOT,
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       // Below `node --test`, this variable would replace the reporter.
-      env: { ...process.env, NODE_TEST_CONTEXT: undefined, ...variablesFor(program) },
+      env: { ...process.env, NODE_TEST_CONTEXT: undefined, NODE_COMPILE_CACHE },
     },
   );
   let reached = 0;
@@ -149,10 +148,4 @@ async function runProcess(
   }
   finishFile();
   return reached;
-}
-
-/** Makes the processes that a test starts use its version of Node.js too. There are hundreds, so they share compiled code. */
-function variablesFor(program: string): NodeJS.ProcessEnv {
-  const folder = program === process.execPath ? '' : dirname(program) + delimiter;
-  return { PATH: folder + process.env['PATH'], NODE_COMPILE_CACHE: join(ROOT, '.cache', 'compiled') };
 }

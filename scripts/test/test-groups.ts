@@ -1,12 +1,10 @@
 import type { Sources } from './test-sources.ts';
-import { suiteOf, type TestRun } from './test-suites.ts';
+import { suiteOf } from './test-suites.ts';
 import { secondsOf, type Times } from './test-times.ts';
 
 /** Test files that run one after the other. */
 export interface Group {
   readonly names: readonly string[];
-  /** The version of Node.js; by default, the one that is running. */
-  readonly node?: string;
   /** Whether each file gets a new process. */
   readonly isIsolated?: boolean;
   /** Whether its files start no real components, and so may run with `SIMULATION_FLAGS`. */
@@ -56,15 +54,15 @@ const HARMLESS = /^test\/(security\/(keys|capture)|cluster\/consensus\/core\/cor
  * Returns the groups, longest first. The quick files of a module share processes, and so do all slow simulations, because loading
  * and optimizing the code takes longer than many of their tests. Browsers need a whole core, so only one runs at a time.
  */
-export function groupTests(runs: readonly TestRun[], times: Times, sources: Sources): Group[] {
+export function groupTests(tests: readonly string[], times: Times, sources: Sources): Group[] {
   const groups: (Group & { names: string[] })[] = [];
   const open = new Map<string, (typeof groups)[number]>();
-  for (const { name, node } of runs) {
+  for (const name of tests) {
     const isIsolated = suiteOf(name) === 'browser';
-    const key = `${node} ${sharingKey(name, sources)}`;
+    const key = sharingKey(name, sources);
     let group = open.get(key);
     if (group === undefined || (!isIsolated && lengthOf([...group.names, name], times) > MAX_SHARED_SECONDS)) {
-      group = { names: [], node, isIsolated, isSimulated: !isIsolated && key.endsWith('/') };
+      group = { names: [], isIsolated, isSimulated: !isIsolated && key.endsWith('/') };
       groups.push(group);
       open.set(key, group);
     }

@@ -1,4 +1,4 @@
-import { ciRunsOf, suiteOf } from './test-suites.ts';
+import { suiteOf } from './test-suites.ts';
 import { costOf, type Times } from './test-times.ts';
 
 /** Each tier includes those before it. */
@@ -94,7 +94,6 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
 
     // Platforms
     Java: ['interop/matrix', 'interop/archive-files', 'interop/cluster-extension'],
-    'Versions of Node.js': ['ci/same-run'],
     'Bun and Deno': ['runtimes/runtimes.slow'],
     arm64: ['platform/emulation/arm64.slow'],
     macOS: ['platform/emulation/macos.slow'],
@@ -123,14 +122,13 @@ export function tierOf(name: string, times: Times): Tier {
   return suiteOf(name) === 'slow' && cost <= MAX_SLOW_COST ? 'default CI' : '--all';
 }
 
-/** The CPU seconds of the tiers that have a budget. CI runs some files on several versions of Node.js. */
+/** The CPU seconds of the tiers that have a budget. */
 export function tierCosts(tests: readonly string[], times: Times): Record<keyof typeof BUDGETS, number> {
   const sum = (names: readonly string[]): number =>
     Math.ceil(names.reduce((total, name) => total + costOf(name, times), 0));
-  const ciRuns = tests.filter((name) => tierOf(name, times) !== '--all').flatMap(ciRunsOf);
   return {
     'npm test': sum(tests.filter((name) => tierOf(name, times) === 'npm test')),
-    'default CI': sum(ciRuns.map(({ name }) => name)),
+    'default CI': sum(tests.filter((name) => tierOf(name, times) !== '--all')),
   };
 }
 

@@ -11,7 +11,7 @@ import { prepare } from './prepare.ts';
 import { runTests } from './run-tests.ts';
 import { type Group, groupTests, lengthOf, shardOf } from './test-groups.ts';
 import { Sources } from './test-sources.ts';
-import { allTests, ciRunsOf, suiteOf } from './test-suites.ts';
+import { allTests, suiteOf } from './test-suites.ts';
 import { tierOf } from './test-tiers.ts';
 import { readTimes, type Time, type Times, writeTimes } from './test-times.ts';
 
@@ -87,17 +87,14 @@ async function main(): Promise<number> {
     }
     names = affected;
   }
-  const runs = names.flatMap((name) => (options.ci ? ciRunsOf(name) : [{ name }]));
-  const groups = shard(groupTests(runs, times, sources), options.shard ?? '1/1', times);
+  const groups = shard(groupTests(names, times, sources), options.shard ?? '1/1', times);
   if (groups.length === 0) {
     console.log(`nothing to run: ${names.length === 0 ? 'no test file is chosen' : `shard ${options.shard} is empty`}`);
     return 0;
   }
   if (options.list) {
-    for (const { names, node } of groups) {
-      console.log(
-        `${lengthOf(names, times).toFixed(0).padStart(4)} s ${node ? ` Node.js ${node}:` : ''} ${names.join(' ')}`,
-      );
+    for (const { names } of groups) {
+      console.log(`${lengthOf(names, times).toFixed(0).padStart(4)} s  ${names.join(' ')}`);
     }
     return 0;
   }

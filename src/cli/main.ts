@@ -2,7 +2,8 @@
 import { OLDEST_WORKING_NODE } from './package-info.ts';
 
 // Everything else is loaded after this check, because an old Node.js may fail to load it.
-if (Number.parseInt(process.versions.node, 10) < Number.parseInt(OLDEST_WORKING_NODE, 10)) {
+const isNode = !('bun' in process.versions || 'deno' in process.versions);
+if (isNode && Number.parseInt(process.versions.node, 10) < OLDEST_WORKING_NODE) {
   console.error(`aeron: Node.js ${process.versions.node} is too old; install Node.js ${OLDEST_WORKING_NODE} or later`);
   process.exit(1);
 }

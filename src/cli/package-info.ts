@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 
-/** Below this version, commands refuse to run. It is lower than `engines`, so that an upgrade stops no existing installation. */
-export const OLDEST_WORKING_NODE: string = '20.10';
+/** The major version of Node.js that commands and servers need. */
+export const OLDEST_WORKING_NODE: number = 26;
 
 /** The parts of this package's `package.json` that are used. */
 interface PackageInfo {

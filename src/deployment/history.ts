@@ -13,7 +13,7 @@ export interface History {
   readonly serial: number;
   /** Newest first. */
   readonly versions: readonly DeployedVersion[];
-  /** Set if the members need a permit to found a cluster, as on every target that aeron-ts 0.6 or later has begun. */
+  /** Only aeron-ts 0.7.0 reads this. Without it, its `up` would let empty members found a cluster. */
   readonly needsPermits?: true;
   /** A restore that has begun to replace the members' data, and has not ended. */
   readonly restore?: { readonly wish: string; readonly version: string; readonly hasSwapped: boolean } | undefined;

@@ -6,13 +6,9 @@ import type { Deployment, Instance, Inventory, Runtime, Version } from './runtim
 import { PERMIT } from './tasks/data.ts';
 import { OUTCOME, type TaskOutcome, type TaskRequest, type Tasks } from './tasks/tasks.ts';
 
-/** What the task program of a version says about a step that it does not have. */
-const UNKNOWN_TASK = /\[\w+\] is not a function$/;
-
 interface CallOptions {
   readonly member?: Instance;
   readonly variables?: Store['variables'];
-  readonly version?: string;
 }
 
 /** The person or the script that runs the command. */
@@ -59,9 +55,6 @@ export class Operation implements OperationParts {
   history: History;
   /** The version that is deployed, and that runs the tasks. */
   version: string = '';
-  /** The versions that `callRecent` has yet to rule out. */
-  #recentVersions: string[] | undefined;
-  #hasInstalledForTasks: boolean = false;
   #mayHoldRestartLock: boolean = false;
 
   private constructor({ deployment, runtime, source, operator }: OperationParts, inventory: Inventory) {
@@ -78,14 +71,7 @@ export class Operation implements OperationParts {
   }
 
   static async begin(parts: OperationParts): Promise<Operation> {
-    const operation = new Operation(parts, await parts.runtime.lock(parts.operator.name));
-    if (operation.history.serial === 0) {
-      const states = await Promise.all(operation.members.map((member) => parts.runtime.state(member)));
-      if (states.every(({ version }) => version === undefined)) {
-        operation.history = { ...operation.history, needsPermits: true };
-      }
-    }
-    return operation;
+    return new Operation(parts, await parts.runtime.lock(parts.operator.name));
   }
 
   /** Those that can be reached. */
@@ -116,19 +102,18 @@ export class Operation implements OperationParts {
     const version = await this.source.build(this.inventory.architectures, this.inventory.nodeVersions);
     const { keys, variables } = version.secrets['member']!;
     const member = { keys, variables: { AERON_FOUNDING_PERMIT: PERMIT, ...variables } };
-    return this.history.needsPermits ? { ...version, secrets: { ...version.secrets, member } } : version;
+    return { ...version, secrets: { ...version.secrets, member } };
   }
 
   /** Whether a member without data waits for a running cluster, unless it has a permit. */
   get membersJoin(): boolean {
-    const join = this.source.secrets['member']!.variables['AERON_CLUSTER_JOIN'];
-    return join === undefined ? this.history.needsPermits === true : join === 'true';
+    return (this.source.secrets['member']!.variables['AERON_CLUSTER_JOIN'] ?? 'true') === 'true';
   }
 
   async call<Name extends keyof Tasks>(
     name: Name,
     input?: Parameters<Tasks[Name]>[1],
-    { member, variables, version = this.version }: CallOptions = {},
+    { member, variables }: CallOptions = {},
   ): Promise<Awaited<ReturnType<Tasks[Name]>>> {
     const request: TaskRequest = { name, members: this.deployment.members, input, variables };
     let outcome: TaskOutcome = { error: `the step '${name}' ended without a result` };
@@ -139,58 +124,17 @@ export class Operation implements OperationParts {
         this.operator.report(printable(line));
       }
     };
-    await this.runtime.run({ version, name, input: `${JSON.stringify(request)}\n`, member, onLine });
+    await this.runtime.run({ version: this.version, name, input: `${JSON.stringify(request)}\n`, member, onLine });
     if (outcome.error !== undefined) {
       throw failure(outcome.error);
     }
     return outcome.result as Awaited<ReturnType<Tasks[Name]>>;
   }
 
-  /**
-   * Calls a step that the deployed version may lack, in a rollback or a restore. Then the last version runs it, or else the working
-   * directory. If that cannot be built either, the step is left out with a warning.
-   */
-  async callRecent<Name extends keyof Tasks>(
-    name: Name,
-    input: Parameters<Tasks[Name]>[1],
-    options: CallOptions = {},
-  ): Promise<Awaited<ReturnType<Tasks[Name]>> | undefined> {
-    const last = this.inventory.versions.filter((id) => id === this.history.versions[0]?.id && id !== this.version);
-    this.#recentVersions ??= [this.version, ...last];
-    for (const versions = this.#recentVersions; versions.length > 0; versions.shift()) {
-      try {
-        return await this.call(name, input, { ...options, version: versions[0]! });
-      } catch (error) {
-        if (!UNKNOWN_TASK.test(messageOf(error))) {
-          throw error;
-        }
-      }
-      if (versions.length === 1 && !this.#hasInstalledForTasks) {
-        versions.push(...(await this.#installForTasks()));
-      }
-    }
-    this.operator.report(`WARNING: the step '${name}' is left out, because no installed version of aeron-ts has it.`);
-    return undefined;
-  }
-
-  async #installForTasks(): Promise<string[]> {
-    this.#hasInstalledForTasks = true;
-    this.operator.report('The kept versions have an earlier aeron-ts, so the working directory runs some steps.');
-    try {
-      const version = await this.#build();
-      await this.runtime.install(version);
-      return [version.id];
-    } catch (error) {
-      this.operator.signal.throwIfAborted();
-      this.operator.report(`WARNING: ${messageOf(error)}`);
-      return [];
-    }
-  }
-
   /** As `RestartedCluster.lock`. */
   async lockRestarts(): Promise<boolean> {
     this.#mayHoldRestartLock = true;
-    const { isHeld = true, refusal } = (await this.#claim(this.deployment.timeoutMs)) ?? {};
+    const { isHeld, refusal } = await this.#claim(this.deployment.timeoutMs);
     if (refusal !== undefined) {
       this.#mayHoldRestartLock = false;
       throw failure(refusal);
@@ -214,9 +158,9 @@ export class Operation implements OperationParts {
   }
 
   /** The runtime admits one run at a time, so all are one holder. */
-  #claim(durationMs: number): Promise<LockResult | undefined> {
+  #claim(durationMs: number): Promise<LockResult> {
     const title = `an \`up\` or a restore of ${this.operator.name}`;
-    return this.callRecent('claim', { holder: 'deployment', title, durationMs });
+    return this.call('claim', { holder: 'deployment', title, durationMs });
   }
 
   get uploadKey(): string {
@@ -236,7 +180,7 @@ export class Operation implements OperationParts {
   }
 
   async record(change: Partial<History>): Promise<void> {
-    this.history = { ...this.history, ...change, serial: this.history.serial + 1 };
+    this.history = { ...this.history, ...change, needsPermits: true, serial: this.history.serial + 1 };
     await this.runtime.writeRecord(JSON.stringify(this.history));
   }
 

@@ -236,7 +236,7 @@ class Restore {
     }
     try {
       const input = { url: store.url, key: operation.uploadKey, id: member.memberId! };
-      await operation.callRecent('save', input, { ...store, member });
+      await operation.call('save', input, { ...store, member });
     } catch (cause) {
       operation.operator.signal.throwIfAborted();
       const problem = `the last calls of ${titleOf(member)} could not be added to ${store.url}: ${messageOf(cause)}`;

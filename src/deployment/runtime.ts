@@ -43,7 +43,7 @@ export interface Version {
 }
 
 export interface InstanceState {
-  /** The version with which it starts, also one from the scripts of aeron-ts 0.4. Undefined if it has none. */
+  /** The version with which it starts. Undefined if it has none. */
   readonly version: string | undefined;
   /** Set if a start was cut short, so that it may have another version. */
   readonly isSwitching?: boolean;

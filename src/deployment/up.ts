@@ -127,17 +127,12 @@ async function confirmNewCluster(operation: Operation): Promise<void> {
 
 /** Until a deployment has succeeded, members may found the cluster. Later, a majority without data waits for a restore. */
 async function permitFounding(operation: Operation, installed: readonly Instance[]): Promise<void> {
-  const { deployment, history, members, operator, source } = operation;
-  if (history.needsPermits && history.versions.length === 0 && history.restore === undefined) {
+  const { history, members } = operation;
+  if (history.versions.length === 0 && history.restore === undefined) {
     for (const member of members.filter((each) => !installed.includes(each))) {
-      await operation.callRecent('permit', member.memberId!, { member });
+      await operation.call('permit', member.memberId!, { member });
     }
     await operation.record({});
-  } else if (!history.needsPermits && source.secrets['member']!.variables['AERON_CLUSTER_JOIN'] === undefined) {
-    operator.report(
-      'WARNING: if most members lose their disks, they form a new, empty cluster. To prevent that, add AERON_CLUSTER_JOIN=true ' +
-        `to the member.env of target '${deployment.target}'.`,
-    );
   }
 }
 

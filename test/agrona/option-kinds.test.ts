@@ -125,13 +125,13 @@ describe('an option', () => {
   it('has another default in a local network, and none for a caller that asks whether it is set', () => {
     const table = newTable();
     const waitWith = (...entries: [string, string][]) =>
-      resolveOptions(table, {}, { properties: new Map(entries) }).wait;
+      resolveOptions(table, {}, { environment: new Map(entries) }).wait;
     assert.deepEqual(
       [
         waitWith(),
-        waitWith(['aeron.timeouts', 'local-network']),
-        waitWith(['aeron.wait', '5']),
-        waitWith(['aeron.wait', '']),
+        waitWith(['AERON_TIMEOUTS', 'local-network']),
+        waitWith(['AERON_WAIT', '5']),
+        waitWith(['AERON_WAIT', '']),
       ],
       [1e9, 1e6, 5, 1e9],
     );

@@ -261,12 +261,12 @@ describe('up', () => {
 describe('The restart lock', () => {
   const commands: Record<string, (machines: TestMachines) => Promise<unknown>> = {
     up: (machines) => up(machines.parts('newer', NEW)),
-    'a rollback to an earlier aeron-ts': (machines) => up(machines.parts('unused', {}), { rollback: true }),
+    'a rollback': (machines) => up(machines.parts('unused', {}), { rollback: true }),
     restore: (machines) => restoreCluster(machines.parts('new', NEW, { answer: true }), LATEST),
   };
   for (const [title, run] of Object.entries(commands)) {
     it(`is respected, held and released by ${title}`, async () => {
-      const machines = await deployed(3, { ...OLD, isEarlier: true });
+      const machines = await deployed();
       await up(machines.parts('new', NEW));
       machines.holder = 'a rollout';
       await assert.rejects(run(machines), /locked by a rollout/);
@@ -332,16 +332,6 @@ describe('restore', () => {
     assert.match(machines.output.join(), /WARNING: the last calls of member-0/);
   });
 
-  it('saves the last calls of an earlier aeron-ts with the working directory, unless that cannot be built', async () => {
-    const machines = await deployed(3, { ...OLD, isEarlier: true });
-    await restoreCluster(machines.parts('new', NEW, { answer: true }), LATEST);
-    assert.deepEqual([machines.running(), machines.violations], [['old'], []]);
-    const parts = machines.parts('new', NEW, { answer: true });
-    parts.source.build = () => Promise.reject(new Error('a syntax error'));
-    await restoreCluster(parts, LATEST);
-    assert.match(machines.output.join(), /syntax error.*'save' is left out/);
-  });
-
   it('starts the version that ran at the restored point', async () => {
     const machines = await deployed();
     machines.pointMs = machines.nowMs;
@@ -375,11 +365,10 @@ describe('the founding of a cluster', () => {
     assert.doesNotMatch(machines.output.join(), /WARNING/);
   });
 
-  it('needs no permit on a target of an earlier aeron-ts, which gets a warning', async () => {
+  it('is not permitted on a target that was deployed without permits, and needs one from its next up', async () => {
     const machines = await deployed();
     machines.forgetPermits();
     await up(machines.parts('new', NEW));
-    assert.deepEqual(machines.memberVariables, {});
-    assert.match(machines.output.join(), /WARNING: if most members lose their disks.*AERON_CLUSTER_JOIN=true/);
+    assert.deepEqual([permitsOf(machines), Object.keys(machines.memberVariables)], [0, ['AERON_FOUNDING_PERMIT']]);
   });
 });

@@ -17,8 +17,6 @@ export interface Program {
   /** Passes the trial, and fails at the switch. */
   readonly isRefused?: boolean;
   readonly losesData?: boolean;
-  /** Has only the tasks of aeron-ts 0.5.0. */
-  readonly isEarlier?: boolean;
 }
 
 /** What happens at a step. A command is killed, and a machine is cut off from the operator, after the step has taken effect. */
@@ -196,14 +194,7 @@ export class TestMachines {
       readFile: (member) => on('read', member, (key) => Buffer.from(this.#programOf(key)!.release!)),
       run: (task) =>
         step(task.name, [task.member?.machine], () =>
-          task.onLine(
-            OUTCOME +
-              JSON.stringify(
-                this.#programs.get(task.version)!.isEarlier && /claim|save/.test(task.name)
-                  ? { error: 'TASKS[name] is not a function' }
-                  : { result: this.#answer(task) },
-              ),
-          ),
+          task.onLine(OUTCOME + JSON.stringify({ result: this.#answer(task) })),
         ),
       writeRecord: (record) => onEach('record', (host) => this.#records.set(host, record)),
       finish: (_, kept) =>

@@ -58,10 +58,10 @@ describe('The aeron command line', () => {
   });
 
   it('tells a Node.js that is too old, before it loads a command', () => {
-    const pretend = "Object.defineProperty(process.versions,'node',{value:'18.20.8'})";
+    const pretend = "Object.defineProperty(process.versions,'node',{value:'24.24.1'})";
     const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${pretend}` };
     const { status, stderr } = aeronWith(env, 'help');
-    assert.deepEqual([status, stderr], [1, 'aeron: Node.js 18.20.8 is too old; install Node.js 20.10 or later\n']);
+    assert.deepEqual([status, stderr], [1, 'aeron: Node.js 24.24.1 is too old; install Node.js 26 or later\n']);
   });
 
   it('prints help and version wherever these flags are', () => {

@@ -87,10 +87,10 @@ describe('the package without a native platform', () => {
   });
 
   it('tells a Node.js that is too old', () => {
-    const pretend = `Object.defineProperty(process.versions, 'node', { value: '18.20.8' });`;
+    const pretend = `Object.defineProperty(process.versions, 'node', { value: '24.24.1' });`;
     const program = `
       const { connect } = await import('aeron-ts/kit');
       await connect({ members: ['localhost:9000'], giveUpAfter: 1 }).catch(({ message }) => console.log(message));`;
-    assert.equal(run(pretend, program), 'Node.js 18.20.8 is too old for aeron-ts; install Node.js 20 or later\n');
+    assert.equal(run(pretend, program), 'Node.js 24.24.1 is too old for aeron-ts; install Node.js 26 or later\n');
   });
 });

@@ -7,7 +7,7 @@ import { ROOT } from '../../scripts/run.ts';
 import { affectedTests } from '../../scripts/test/changed-tests.ts';
 import { groupTests, lengthOf, shardOf } from '../../scripts/test/test-groups.ts';
 import { Sources } from '../../scripts/test/test-sources.ts';
-import { allTests, ciRunsOf } from '../../scripts/test/test-suites.ts';
+import { allTests } from '../../scripts/test/test-suites.ts';
 import { tierCosts, tierOf, tierProblems } from '../../scripts/test/test-tiers.ts';
 import { readTimes } from '../../scripts/test/test-times.ts';
 
@@ -16,7 +16,7 @@ const sources = new Sources();
 const times = readTimes();
 
 describe('The queue of CI', () => {
-  const groups = groupTests(tests.flatMap(ciRunsOf), times, sources);
+  const groups = groupTests(tests, times, sources);
   const groupOf = (name: string) => groups.find(({ names }) => names.includes(name))!;
 
   it('has every test file, and starts with the longest groups', () => {
@@ -26,7 +26,7 @@ describe('The queue of CI', () => {
   });
 
   it('lets slow simulations share a process, but not tests with real processes', () => {
-    const runs = ['kit/reads.slow', 'kit/serve.slow', 'kit/retention.slow', 'kit/purge.slow'].map((name) => ({ name }));
+    const runs = ['kit/reads.slow', 'kit/serve.slow', 'kit/retention.slow', 'kit/purge.slow'];
     assert.deepEqual(
       groupTests(runs, new Map(), sources).map(({ names }) => names),
       [['kit/reads.slow', 'kit/retention.slow'], ['kit/serve.slow'], ['kit/purge.slow']],
@@ -69,8 +69,8 @@ describe('The tiers', () => {
     assert.deepEqual(tiers('kit/reads.slow'), ['default CI', 'default CI']);
   });
 
-  it('count a file once for each version of Node.js that runs it', () => {
-    assert.deepEqual(tierCosts(tests, costing({ 'kit/smoke': 10 })), { 'npm test': 10, 'default CI': 30 });
+  it('count a file in its own tier and in the later one', () => {
+    assert.deepEqual(tierCosts(tests, costing({ 'kit/smoke': 10 })), { 'npm test': 10, 'default CI': 10 });
   });
 
   it('pass the check at their budget, and fail it above', () => {

@@ -59,12 +59,6 @@ export interface OptionSources {
    * set.
    */
   readonly environment?: Pick<Environment, 'get'> & Partial<Pick<Environment, 'originOf' | 'warn'>>;
-  /**
-   * The properties of files, as `parseProperties` returns them. Environment variables override them.
-   * @deprecated Programs that launch components write `withProperties` of 'aeron-ts/launch', where properties come
-   *   first.
-   */
-  readonly properties?: ReadonlyMap<string, string>;
 }
 
 /**
@@ -167,10 +161,6 @@ function resolveOne(name: string, option: Option, given: unknown, sources: Optio
       const origin = sources.environment?.originOf?.(variable) ?? variable;
       return checked(name, option, `'${text}'`, origin, () => option.parse(text));
     }
-  }
-  const text = option.property === undefined ? undefined : sources.properties?.get(option.property);
-  if (text !== undefined && text !== '') {
-    return checked(name, option, `'${text}'`, option.property, () => option.parse(text));
   }
   return option.default;
 }

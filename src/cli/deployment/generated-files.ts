@@ -33,18 +33,6 @@ export function update(folder: string, present: Files, wanted: Files): void {
   }
 }
 
-/** Reports each target that still has the shell scripts of aeron-ts 0.4. */
-export function warnOfScripts(root: string): void {
-  const folder = join(root, 'deploy');
-  for (const target of statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder) : []) {
-    if (existsSync(join(folder, target, 'lib/on-machine.sh'))) {
-      console.error(
-        `WARNING: deploy/${target} is out of date: its scripts do not take a failed update back. Run: npx aeron target add ${target}`,
-      );
-    }
-  }
-}
-
 function stampOf(text: string): string {
   return `${STAMP} (${createHash('sha256').update(text).digest('hex').slice(0, 8)})\n`;
 }

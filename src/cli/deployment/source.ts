@@ -12,7 +12,7 @@ import {
   type Version,
 } from '../../deployment/mod.ts';
 import { UsageError } from '../arguments.ts';
-import { drawbacksOfNode } from '../node-advice.ts';
+import { OLDEST_WORKING_NODE } from '../package-info.ts';
 import { launchOf, type Plan, type Process } from './plan.ts';
 import { variableLinesOf, variablesOf, warnOfComments } from './variables.ts';
 
@@ -40,10 +40,15 @@ export function sourceOf(
     .slice(0, 8);
   const build = async (architectures: readonly string[], onMachines?: readonly number[]): Promise<Version> => {
     const nodeVersions = onMachines ?? nodeVersionsOfImage(configuration['Dockerfile'] ?? '');
-    const drawbacks = drawbacksOfNode(Math.min(...nodeVersions));
-    if (drawbacks !== undefined) {
-      const place = onMachines === undefined ? `in deploy/${target}/Dockerfile` : 'on each machine that has it';
-      console.error(`WARNING: ${drawbacks}. Upgrade it ${place}, and run \`up\` again.`);
+    const oldest = Math.min(...nodeVersions);
+    if (oldest < OLDEST_WORKING_NODE) {
+      const advice =
+        onMachines === undefined
+          ? `Write FROM node:${OLDEST_WORKING_NODE}-slim in deploy/${target}/Dockerfile`
+          : 'Upgrade it on each machine';
+      throw new UsageError(
+        `nothing was changed, because the servers have Node.js ${oldest}, and need ${OLDEST_WORKING_NODE} or later. ${advice}`,
+      );
     }
     const problem = await runBuildScript(root, console.log, signal);
     if (problem !== undefined) {

@@ -21,11 +21,6 @@ export function systemdFiles(plan: Plan): Record<string, string> {
   );
 }
 
-/** Returns a generated file as aeron-ts 0.6 wrote it. */
-export function withoutLogLimit(text: string): string {
-  return text.replace(LOG_LIMIT, '');
-}
-
 function unitOf(plan: Plan, process: Process): string {
   const keys = `/etc/${plan.name}/${process.name}`;
   const { command, variables } = launchOf(plan, process, { keys, id: '%i' });

@@ -10,13 +10,10 @@ import { kubernetesFiles } from './kubernetes.ts';
 import { nginxFile } from './nginx.ts';
 import { type DeployedTarget, hasGateway, type Plan, planOf } from './plan.ts';
 import { createSecrets } from './secrets.ts';
-import { systemdFiles, withoutLogLimit } from './systemd.ts';
+import { systemdFiles } from './systemd.ts';
 
 const SETTINGS = 'lib/settings.sh';
 const WAIT_SECONDS = 600;
-/** The files of aeron-ts 0.4 that work only with each other. */
-const TIED_TO_SCRIPTS =
-  /^(up|restore|Dockerfile|kubernetes\/(processes|check|restore)\.yaml|lib\/(common|kubernetes|on-machine|over-ssh|restore-member)\.sh)$/;
 
 /** Returns undefined unless the project declares `aeron.processes`. @throws UsageError */
 export function readPlan(root: string, target: string, settings: DeployedTarget): Plan | undefined {
@@ -36,15 +33,7 @@ export function writeDeployment(root: string, target: string, settings: Deployed
   const folder = `deploy/${target}`;
   const present = readPresent(root, plan);
   const tasks = createSecrets(root, plan);
-  const tied = Object.keys(present).filter((path) => TIED_TO_SCRIPTS.test(path) && isEdited(present[path]!));
-  if ('lib/common.sh' in present && tied.length > 0) {
-    return [
-      ...tied.map((path) => keptWarning(plan, path)),
-      `WARNING: until then, nothing in ${folder} follows the target, because its scripts need their other files.`,
-      ...tasks,
-    ];
-  }
-  const wanted = filesOf(root, plan, present);
+  const wanted = filesOf(root, plan);
   update(join(root, folder), present, wanted);
   return [
     `Wrote ${folder} for these processes: ${plan.processes.map((each) => each.name).join(', ')}.`,
@@ -62,18 +51,14 @@ export function writeDeployment(root: string, target: string, settings: Deployed
  */
 export function readConfiguration(root: string, plan: Plan, used: RegExp, warn: (text: string) => void): Files {
   const present = readPresent(root, plan);
-  const wanted = filesOf(root, plan, present);
+  const wanted = filesOf(root, plan);
   const paths = outOfDate(present, wanted).filter((path) => used.test(path));
-  const isKept = (path: string): boolean => path in present && isEdited(present[path]!);
-  // Such a unit works, so an upgrade of aeron-ts must not stop `up`.
-  const lacksOnlyLogLimit = (path: string): boolean =>
-    outOfDate(present, { [path]: withoutLogLimit(wanted[path]!) }).length === 0;
-  const stale = 'lib/common.sh' in present ? 'up' : paths.find((path) => !isKept(path) && !lacksOnlyLogLimit(path));
+  const stale = paths.find((path) => !(path in present && isEdited(present[path]!)));
   if (stale !== undefined) {
     throw new UsageError(`deploy/${plan.target}/${stale} is out of date. Run: npx aeron target add ${plan.target}`);
   }
   for (const path of paths) {
-    warn(isKept(path) ? keptWarning(plan, path) : logLimitWarning(plan, path));
+    warn(keptWarning(plan, path));
   }
   return present;
 }
@@ -104,18 +89,14 @@ function keptWarning({ target }: Plan, path: string): string {
   return `WARNING: deploy/${target}/${path} is out of date, and was kept because you edited it. Move it away, add the target again, and repeat your edits.`;
 }
 
-function logLimitWarning({ target }: Plan, path: string): string {
-  return `WARNING: with deploy/${target}/${path}, journald may drop the lines of a busy member, including errors. Run: npx aeron target add ${target}`;
-}
-
-function filesOf(root: string, plan: Plan, present: Files): Files {
+function filesOf(root: string, plan: Plan): Files {
   const home = dirname(createRequire(import.meta.url).resolve('aeron-ts/package.json'));
   const samples = readFiles(join(home, 'samples', 'deploy'));
   const hasSource = runsSource(plan.processes.flatMap(({ command }) => command.split(' ')));
   const dockerfile = hasSource ? samples['Dockerfile']! : samples['Dockerfile']!.replace('COPY src src\n', '');
   return {
     ...samples,
-    Dockerfile: dockerfileOf(dockerfile, present),
+    Dockerfile: dockerfile,
     up: scriptOf(root, plan, 'up'),
     restore: scriptOf(root, plan, 'restore-cluster'),
     // Many projects ignore lib/, and a shell cannot read CRLF.
@@ -127,12 +108,6 @@ function filesOf(root: string, plan: Plan, present: Files): Files {
     ...kubernetesFiles(plan),
     ...(plan.origin !== undefined && hasGateway(plan) && { 'nginx.conf': nginxFile(plan.origin) }),
   };
-}
-
-/** A target from before aeron-ts 0.7.0 keeps Node.js 24, so that an upgrade neither stops `up` nor changes the servers' runtime. */
-function dockerfileOf(current: string, present: Files): string {
-  const earlier = current.replace(/^FROM node:\d+/m, 'FROM node:24');
-  return outOfDate(present, { Dockerfile: earlier }).length === 0 ? earlier : current;
 }
 
 /** Not through npx, which would offer a stranger's package if aeron-ts is not installed. A monorepo has it further up. */

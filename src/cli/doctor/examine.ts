@@ -1,6 +1,6 @@
 import { checkHosts, checkPaths, checkPorts, checkTemporaryPorts } from './address-checks.ts';
 import type { Facts, Finding } from './facts.ts';
-import { checkClock, checkNode, checkOpenFiles } from './machine-checks.ts';
+import { checkClock, checkOpenFiles } from './machine-checks.ts';
 import { checkBusyThreads, checkOptions, checkSocketBuffers, checkTimeouts } from './option-checks.ts';
 import { forPowerShell } from './powershell-advice.ts';
 import { checkComponents, checkFilesOfProcesses, checkLossySockets, checkRunningThreads } from './running-checks.ts';
@@ -8,7 +8,6 @@ import { checkLogs, checkRemains, checkSpace } from './space-checks.ts';
 
 /** The checks, which depend only on the facts. */
 const CHECKS: ReadonlyArray<(facts: Facts) => readonly Finding[]> = [
-  checkNode,
   checkOptions,
   checkComponents,
   checkHosts,

@@ -1,20 +1,9 @@
-import { ADVISED_NODE, drawbacksOfNode } from '../node-advice.ts';
 import type { Facts, Finding } from './facts.ts';
 
 /** The minimum limit of open files. A member uses about fifty, and more for each recording, replay and socket. */
 const MIN_OPEN_FILES = 256;
 /** The time above which reading the clock is slow. Without a system call, it takes a tenth of this. */
 const SLOW_CLOCK_NS = 500;
-
-export function checkNode({ machine: { neededNodeVersion, nodeVersion } }: Facts): Finding[] {
-  const advice = `type -a node   # says which one this is; install ${ADVISED_NODE}`;
-  if (nodeVersion.localeCompare(neededNodeVersion, 'en', { numeric: true }) < 0) {
-    const what = `this is Node.js ${nodeVersion}, and ${neededNodeVersion} is the oldest version that works`;
-    return [{ severity: 'error', what, advice }];
-  }
-  const what = drawbacksOfNode(Number.parseInt(nodeVersion, 10));
-  return what === undefined ? [] : [{ severity: 'note', what, advice }];
-}
 
 export function checkOpenFiles({ machine: { maxOpenFiles } }: Facts): Finding[] {
   if (maxOpenFiles >= MIN_OPEN_FILES) {

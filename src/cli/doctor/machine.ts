@@ -4,7 +4,6 @@ import { probeSocketBuffers, type SystemSocketBuffers } from '../../driver/inter
 import type { Platform } from '../../platform/mod.ts';
 import { hasUnixTools } from '../../platform/traits/mod.ts';
 import { findMemoryLimit, MEMORY_LIMIT_VARIABLE } from '../../threads/mod.ts';
-import { OLDEST_WORKING_NODE } from '../package-info.ts';
 
 const CLOCK_SOURCES = '/sys/devices/system/clocksource/clocksource0';
 const IP_SETTINGS = '/proc/sys/net/ipv4';
@@ -14,9 +13,6 @@ const READS_PER_SAMPLE = 100;
 export interface MachineFacts {
   readonly system: 'linux' | 'darwin' | 'other';
   readonly isContainer: boolean;
-  readonly nodeVersion: string;
-  /** The oldest version of Node.js on which the package runs. */
-  readonly neededNodeVersion: string;
   /** The number of threads that can run concurrently. */
   readonly cores: number;
   /** The memory limit for the processes of this container or service, in bytes; undefined without a limit. */
@@ -38,13 +34,11 @@ export function readMachine(platform: Platform): MachineFacts {
   const available = readText(platform, `${CLOCK_SOURCES}/available_clocksource`);
   const [first, last] = (readText(platform, `${IP_SETTINGS}/ip_local_port_range`) ?? '').split(/\s+/).map(Number);
   return {
-    nodeVersion: process.versions.node,
-    neededNodeVersion: OLDEST_WORKING_NODE,
     system: !hasUnixTools() ? 'other' : name.startsWith('darwin') ? 'darwin' : 'linux',
     isContainer:
       environment.get('KUBERNETES_SERVICE_HOST') !== undefined ||
       ['/.dockerenv', '/run/.containerenv'].some((path) => files.exists(path)),
-    cores: Math.min(availableParallelism(), coresOfQuota(platform)),
+    cores: availableParallelism(),
     memoryLimit: findMemoryLimit(environment.get(MEMORY_LIMIT_VARIABLE) ?? '', (path) => readText(platform, path), 0),
     maxOpenFiles:
       (hasUnixTools() && Number(execFileSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' }))) || Infinity,
@@ -65,24 +59,6 @@ export function readText({ files }: Platform, path: string): string | undefined 
   } catch {
     return undefined;
   }
-}
-
-/** Returns the number of cores that the quota of the control group allows. Node.js 20 does not take it into account. */
-function coresOfQuota(platform: Platform): number {
-  const group = /^0::(.*)$/m.exec(readText(platform, '/proc/self/cgroup') ?? '')?.[1] ?? '';
-  const ofVersion1 = ['quota', 'period'].map((word) => readText(platform, `/sys/fs/cgroup/cpu/cpu.cfs_${word}_us`));
-  const quotas = [
-    readText(platform, `/sys/fs/cgroup${group}/cpu.max`),
-    readText(platform, '/sys/fs/cgroup/cpu.max'),
-    ofVersion1.join(' '),
-  ];
-  return Math.min(...quotas.map(parseQuota));
-}
-
-/** Converts a quota to a number of cores, such as 1.5 for '150000 100000': microseconds in each period. */
-export function parseQuota(text: string | undefined): number {
-  const [, quota, period] = /^(\d+) (\d+)$/.exec(text ?? '') ?? [];
-  return quota === undefined ? Infinity : Number(quota) / Number(period);
 }
 
 /** Returns the fastest of several samples, because other programs may interrupt some of them. */

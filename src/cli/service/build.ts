@@ -4,7 +4,6 @@ import { messageOf } from '../../agrona/internal.ts';
 import { findServiceSource } from '../../dev/mod.ts';
 import { buildRelease } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
-import { warnOfScripts } from '../deployment/generated-files.ts';
 import { note } from '../output/history-output.ts';
 import { releaseText } from '../output/release-output.ts';
 
@@ -28,8 +27,6 @@ export async function build({
     throw new UsageError(`cannot write ${path}: ${messageOf(error)}; choose another place with --out`);
   }
   note(`Built ${releaseText(release)} of '${release.name}', ${Math.ceil(release.bytes.length / 1000)} kB`);
-  // Those scripts run this command, and no other of aeron-ts on this machine.
-  warnOfScripts('.');
   console.log(path);
   return 0;
 }

@@ -3,7 +3,6 @@ import { isAbsolute, join, relative } from 'node:path';
 import { messageOf, printable, withSlashes } from '../../agrona/internal.ts';
 import { createBackupKeys, describeBackupKeys, isStoreUrl } from '../../operations/internal.ts';
 import { type CommandLine, type Target, UsageError } from '../arguments.ts';
-import { warnOfScripts } from '../deployment/generated-files.ts';
 import { writeDeployment } from '../deployment/write-deployment.ts';
 import { aligned } from '../output/terminal.ts';
 import { setJsonValue } from './edit-json.ts';
@@ -54,7 +53,6 @@ function list(project: Project): number {
   } else if (exitCode === 0) {
     console.error(`This project has no targets. Add one, as in: ${ADD_EXAMPLE}`);
   }
-  warnOfScripts(project.root);
   return exitCode;
 }
 

@@ -91,7 +91,6 @@ export class KubernetesRuntime implements Runtime {
     const isWanted = (workload: Workload) => instances.some(({ process }) => isWorkloadOf(process, workload));
     const all = await this.#kubectl.get<Workload>('statefulsets,deployments');
     const obsolete = all.filter((it) => !isWanted(it) && isGenerated(it, name));
-    await this.#versions.adopt([...all.filter(isWanted), ...obsolete], await this.#kubectl.get<Pod>('pods'));
     await this.#members.takeOver();
     this.#obsolete = obsolete.map(({ metadata }) => metadata.name);
     const nodes = await this.#architecturesOfNodes();

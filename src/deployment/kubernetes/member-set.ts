@@ -20,7 +20,7 @@ export class MemberSet {
     this.#versions = versions;
   }
 
-  /** Repairs what a killed run or the scripts of aeron-ts 0.4 have left. No pod restarts. */
+  /** Repairs what a killed run has left. No pod restarts. */
   async takeOver(): Promise<void> {
     const { workload, pods } = await this.#kubectl.inspect('member');
     if (workload === undefined) {

@@ -63,9 +63,8 @@ export function containerOf({ metadata, spec }: PodTemplate): Container {
   return spec.containers.find(({ name }) => name === metadata.labels?.['app']) ?? spec.containers[0]!;
 }
 
-/** The scripts of aeron-ts 0.4 put the version only into the tag. */
 export function versionOf(pod: PodTemplate): string {
-  return pod.metadata.labels?.[VERSION_LABEL] ?? containerOf(pod).image.split('@')[0]!.split(':').at(-1)!;
+  return pod.metadata.labels?.[VERSION_LABEL] ?? '';
 }
 
 export function isWorkloadOf(process: string, object: Resource): object is Workload {

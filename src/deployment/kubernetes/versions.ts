@@ -3,19 +3,14 @@ import type { Version } from '../runtime.ts';
 import type { Kubectl } from './kubectl.ts';
 import {
   type Container,
-  containerOf,
-  INSTANCE_LABEL,
   isWorkloadOf,
   type NodeSelector,
-  type Pod,
   type Resource,
   VERSION_LABEL,
-  versionOf,
   type Workload,
 } from './objects.ts';
 
 const MANIFESTS_LABEL = 'aeron-ts/manifests';
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 /** Otherwise kubectl would copy a secret into an annotation. */
 export const APPLY_ON_SERVER: readonly string[] = ['apply', '--server-side', '--force-conflicts'];
 
@@ -79,27 +74,6 @@ export class Versions {
     await this.#store(version.id, manifests);
   }
 
-  /** Stores the versions that the scripts of aeron-ts 0.4 have deployed, so that they can be started again. */
-  async adopt(live: readonly Workload[], pods: readonly Pod[]): Promise<void> {
-    const old = live.filter(({ spec }) => spec.template.metadata.labels?.[VERSION_LABEL] === undefined);
-    const oldPods = pods.filter((pod) => old.some(({ metadata }) => metadata.name === pod.metadata.labels?.['app']));
-    // After a rollout that failed, pods have an earlier image than their template.
-    for (const template of [...old.map(({ spec }) => spec.template), ...oldPods]) {
-      if (this.#installed.has(versionOf(template))) {
-        continue;
-      }
-      const { image } = containerOf(template);
-      const workloads = structuredClone(old).map(({ apiVersion, kind, metadata, spec }) => {
-        containerOf(spec.template).image = image;
-        return { apiVersion, kind, metadata: lastApplied(metadata)?.metadata ?? { name: metadata.name }, spec };
-      });
-      const own = `--selector=${INSTANCE_LABEL}=${this.#kubectl.deployment.name}`;
-      const others = await this.#kubectl.get('services,ingresses,networkpolicies,poddisruptionbudgets', own);
-      const shared = others.flatMap(({ metadata }) => lastApplied(metadata) ?? []);
-      await this.#store(versionOf(template), { image, workloads, shared });
-    }
-  }
-
   async keepOnly(kept: readonly string[]): Promise<void> {
     // The manifests go first, so that an interruption leaves no version that only seems complete.
     for (const label of [MANIFESTS_LABEL, VERSION_LABEL]) {
@@ -155,8 +129,4 @@ function secretOf(name: string, id: string, files: Readonly<Record<string, strin
   const encoded = Object.entries(files).map(([key, value]) => [key, Buffer.from(value).toString('base64')]);
   const metadata = { name: `${name}-${id}`, labels: { [VERSION_LABEL]: id } };
   return { apiVersion: 'v1', kind: 'Secret', metadata, data: Object.fromEntries(encoded) };
-}
-
-function lastApplied({ annotations }: Resource['metadata']): Resource | null {
-  return JSON.parse(annotations?.[LAST_APPLIED] ?? 'null');
 }

@@ -24,8 +24,7 @@ export interface MachineContents {
  *     /opt/<name>/current, /etc/<name>/<process>  links to the last success, for people and nginx
  *     /opt/<name>/history.json
  *
- * Generated files name the links, and the installed copies name their own version instead. What the scripts of aeron-ts 0.4 have
- * installed uses these paths themselves, so they stay as they are while such a process is left.
+ * Generated files name the links, and the installed copies name their own version instead.
  */
 export class Machine {
   readonly ssh: Ssh;
@@ -35,7 +34,6 @@ export class Machine {
   readonly #opt: string;
   readonly #etc: string;
   readonly #started: string;
-  readonly #isFromScripts: string;
   #contents: MachineContents | undefined;
 
   constructor(ssh: Ssh, deployment: Deployment, manager: Manager) {
@@ -46,7 +44,6 @@ export class Machine {
     this.#opt = `/opt/${deployment.name}`;
     this.#etc = `/etc/${deployment.name}`;
     this.#started = `${this.#opt}/versions/.started`;
-    this.#isFromScripts = `[ -d ${this.#opt}/current ] && [ ! -e ${this.#opt}/current/.installed ]`;
   }
 
   async inspect(): Promise<MachineContents> {
@@ -59,10 +56,6 @@ export class Machine {
       [ ! -s ${opt}/format ] || echo "format $(< ${opt}/format)"
       [ ! -s ${opt}/history.json ] || echo "record $(< ${opt}/history.json)"
       for file in ${this.#started}/*; do echo "instance \${file##*/}"; done
-      for file in ${this.#etc}/*.env; do
-        name=$(basename "$file" .env)
-        [ ! -e "${this.#etc}/$name/$name.key" ] || echo "instance $name"
-      done
       for folder in ${opt}/versions/*; do
         version=\${folder##*/}
         if [ -e "$folder/.installed" ] && ${isInstalled}; then echo "version $version"; fi
@@ -182,18 +175,15 @@ export class Machine {
       ...this.#contents!.obsolete.flatMap((instance) => [
         manager.stop(instance),
         manager.remove(instance),
-        `rm -rf ${etc}/${instance.name}{,.env} ${this.#started}/${instance.name}{.new,}`,
+        `rm -rf ${etc}/${instance.name} ${this.#started}/${instance.name}{.new,}`,
       ]),
-      `version=$(basename "$(readlink ${opt}/current)")
-      if ! { ${this.#isFromScripts} && ${isKept}; }; then
-        ${this.#select(version)}
-        ln -sfn $folder ${opt}/current
-        for process in ${this.#processes.join(' ')}; do
-          [ -d ${etc}/versions/$version/$process ] || continue
-          mkdir -p ${etc}/$process; rm -f ${etc}/$process.env
-          ln -sf ${etc}/versions/$version/$process/*.key ${etc}/$process/
-        done
-      fi
+      `${this.#select(version)}
+      ln -sfn $folder ${opt}/current
+      for process in ${this.#processes.join(' ')}; do
+        [ -d ${etc}/versions/$version/$process ] || continue
+        mkdir -p ${etc}/$process
+        ln -sf ${etc}/versions/$version/$process/*.key ${etc}/$process/
+      done
       for folder in ${opt}/versions/*; do
         version=\${folder##*/}
         ${isKept} || { rm -f "$folder/.installed"; ${manager.uninstall}; rm -rf "${etc}/versions/$version" "$folder"; }
@@ -213,11 +203,8 @@ export class Machine {
     return `version=${version} folder=${this.#opt}/versions/${version}`;
   }
 
-  #selectStarted({ name, process }: Instance): string {
+  #selectStarted({ name }: Instance): string {
     return `version=$(cat ${this.#started}/${name} 2> /dev/null || true)
-      if [ -z "$version" ] && ${this.#isFromScripts} && [ -e ${this.#etc}/${process}.env ]; then
-        version=$(basename "$(readlink ${this.#opt}/current)")
-      fi
       folder=${this.#opt}/versions/$version`;
   }
 

@@ -29,8 +29,8 @@ export interface TaskOutcome {
 
 /**
  * The steps that run beside the members, because an operator may reach only SSH or the Kubernetes API. A rollback and a restore run
- * those of a kept version, which may have an earlier aeron-ts: add fields, but do not change any. Call new steps with
- * `Operation.callRecent`.
+ * those of a kept version, which may have an earlier aeron-ts: add fields, but do not change any. That version
+ * lacks any step that is added later.
  */
 export const TASKS = {
   manifest,

@@ -28,10 +28,10 @@ export function refuseSecuredChannel(uri: ChannelUri): void {
 }
 
 /** @throws AeronError CONFIGURATION if a property or environment variable asks for transport security */
-export function refuseSecuredDriver({ environment, properties }: OptionSources): void {
+export function refuseSecuredDriver({ environment }: OptionSources): void {
   for (const [property, asking] of Object.entries(PROPERTIES)) {
     const variable = Option.variableOf(property);
-    const value = environment?.get(variable) || properties?.get(property) || '';
+    const value = environment?.get(variable) ?? '';
     if (asking.test(value)) {
       throw new AeronError('CONFIGURATION', `${property} (${variable}) = ${value} ${REFUSAL}`);
     }

@@ -34,11 +34,10 @@ export async function runWebSocket(
   };
   const lose = (cause: unknown) => close(cause instanceof CallError ? cause : unreachable(url, Object(cause).message));
   try {
-    const openSocket = open ?? (await defaultWebSocket());
     watch.signal.throwIfAborted();
     // Resolved only here, so that a page can create its client while it is rendered on a server.
     const { href } = new URL(url, Reflect.get(globalThis, 'location')?.href);
-    const socket = openSocket(href.replace(/^http/, 'ws'), SOCKET_PROTOCOL);
+    const socket = (open ?? openStandardSocket)(href.replace(/^http/, 'ws'), SOCKET_PROTOCOL);
     const channel: Channel = { send: (text) => socket.send(text), close };
     socket.addEventListener('open', () => socket.send(JSON.stringify({ type: 'hello', token })));
     socket.addEventListener('error', lose);
@@ -59,11 +58,8 @@ export async function runWebSocket(
   return end!.reason;
 }
 
-/** Node.js has a global `WebSocket` from version 22 on. */
-async function defaultWebSocket(): Promise<OpenWebSocket> {
-  const Socket: new (url: string, protocol: string) => WebSocketLike =
-    Reflect.get(globalThis, 'WebSocket' as string) ?? (await import('ws')).default;
-  return (url, protocol) => new Socket(url, protocol);
+function openStandardSocket(url: string, protocol: string): WebSocketLike {
+  return new WebSocket(url, protocol);
 }
 
 function unreachable(url: string, cause: string | undefined): CallError {

@@ -8,9 +8,7 @@ import { windowsLibc } from './windows/windows-libc.ts';
 
 export type { AsynchronousCalls, EventCalls, Libc } from './libc-interface.ts';
 
-/**
- * Maximum length of an array buffer: 4 GiB in Node 20, more in later versions. A longer view would crash the process.
- */
+/** Maximum length of an array buffer. A longer view would crash the process. */
 export const MAX_VIEW_LENGTH = constants.MAX_LENGTH;
 
 const PORTABLE = [

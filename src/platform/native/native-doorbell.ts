@@ -1,5 +1,3 @@
-/// <reference lib="es2024.sharedmemory" />
-
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import type { Doorbell, ScheduledCall } from '../mod.ts';
 import { NativeDriverBell } from './native-driver-bell.ts';

@@ -1,5 +1,3 @@
-/// <reference lib="es2024.sharedmemory" />
-
 import { setImmediate } from './originals.ts';
 import { Thread } from './thread.ts';
 import { threadFile } from './thread-file.ts';

@@ -11,6 +11,7 @@ interface DenoGlobal {
   readonly permissions: { querySync(permission: { name: string }): { readonly state: string } };
 }
 
+const OLDEST_NODE = 26;
 const OTHER_RUNTIMES: readonly OtherRuntime[] = [
   // Bun 1.3 aborts when it collects an object of the FFI library.
   { name: 'Bun', key: 'bun', oldest: [1, 4] },
@@ -36,9 +37,15 @@ export function requireNode(what: string, advice: string = 'start this program w
   }
 }
 
-/** @throws AeronError NO_NATIVE_PLATFORM if Bun or Deno is too old for clients, or Deno lacks permissions */
+/** @throws AeronError NO_NATIVE_PLATFORM if the runtime is too old, or Deno lacks permissions */
 export function assertRuntimeIsSupported(): void {
   if (runtime === undefined) {
+    if (Number.parseInt(process.versions.node, 10) < OLDEST_NODE) {
+      throw new AeronError(
+        'NO_NATIVE_PLATFORM',
+        `Node.js ${process.versions.node} is too old for aeron-ts; install Node.js ${OLDEST_NODE} or later`,
+      );
+    }
     return;
   }
   const { name, key, oldest } = runtime;

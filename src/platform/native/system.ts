@@ -10,20 +10,11 @@ const SYSTEMS: Readonly<Record<string, SystemInterface>> = { linux, darwin, win3
 export const system: SystemInterface = SYSTEMS[process.platform] ?? linux;
 export const isWindows: boolean = system === windows;
 
-/** The oldest major version on which existing installations keep running. */
-const MIN_NODE_VERSION = 20;
-
 /**
  * @throws AeronError NO_NATIVE_PLATFORM on a machine whose C interface is none of those in this folder, or whose runtime is too old
  */
 export function assertSystemIsSupported(): void {
-  const { arch, platform, versions } = process;
-  if (Number.parseInt(versions.node, 10) < MIN_NODE_VERSION) {
-    throw new AeronError(
-      'NO_NATIVE_PLATFORM',
-      `Node.js ${versions.node} is too old for aeron-ts; install Node.js ${MIN_NODE_VERSION} or later`,
-    );
-  }
+  const { arch, platform } = process;
   if (!(platform in SYSTEMS) || !['x64', 'arm64'].includes(arch)) {
     throw new AeronError(
       'NO_NATIVE_PLATFORM',

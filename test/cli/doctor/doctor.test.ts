@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { AERON_MAIN, ROOT } from '../../../scripts/run.ts';
 import type { Finding } from '../../../src/cli/doctor/facts.ts';
-import { parseQuota } from '../../../src/cli/doctor/machine.ts';
 import { parseLostDatagrams } from '../../../src/cli/doctor/running.ts';
 import { SocketAddress } from '../../../src/platform/mod.ts';
 import { nativePlatform } from '../../../src/platform/native/mod.ts';
@@ -52,13 +51,6 @@ describe('aeron doctor', () => {
     writeFileSync(file, '2027-01-04T10:00:00Z member 0 is the leader\n');
     const { stderr } = spawnSync(process.execPath, [MAIN, 'doctor', file], { encoding: 'utf8', timeout: 240_000 });
     assert.match(stderr, /member\.log sets no property of Aeron/);
-  });
-
-  it('reads CPU quotas of cgroups', () => {
-    assert.equal(parseQuota('150000 100000'), 1.5);
-    assert.equal(parseQuota('max 100000'), Infinity);
-    assert.equal(parseQuota('-1 100000'), Infinity);
-    assert.equal(parseQuota(undefined), Infinity);
   });
 
   it('reads how many datagrams the sockets of a port have dropped', () => {

@@ -212,20 +212,6 @@ describe('aeron doctor reports', () => {
     assertFound({ addresses: { endpoints }, machine: { temporaryPorts: undefined } });
   });
 
-  it('a Node.js version that is too old', () => {
-    assertFound({ machine: { nodeVersion: '20.9.1' } }, /^error: this is Node\.js 20\.9\.1, and 20\.10 is the oldest/);
-  });
-
-  it('only a note about Node.js 20, which advises 24', () => {
-    for (const nodeVersion of ['20.10.0', '20.20.2']) {
-      assertFound(
-        { machine: { nodeVersion } },
-        /^note: Node\.js 20 is still supported, but it gets no security fixes.* -> .*install Node\.js 24 or later$/,
-      );
-    }
-    assertFound({ machine: { nodeVersion: '22.0.0' } });
-  });
-
   it('a limit of open files that is too low, for new and running processes', () => {
     assertFound(
       { machine: { maxOpenFiles: 100 } },
@@ -488,7 +474,7 @@ describe('the limits of aeron doctor', () => {
     assertFound({ space: { forLaunch: { ...forLaunch, freeLength: filesLength } } }, /^warning: /);
     assertFound({ space: { forLaunch: { ...forLaunch, freeLength: filesLength - 1 } } }, /^error: /);
     assertFound(withDriver('socketSndbufLength')(1407), /^error: .* -> -Daeron\.socket\.so_sndbuf=1408$/);
-    assertFound({ machine: { nodeVersion: '20.10' }, options: { driver: undefined } }, /^note: /);
+    assertFound({ options: { driver: undefined } });
     assertFound({ space: { forLaunch: undefined } });
   });
 

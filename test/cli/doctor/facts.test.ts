@@ -56,19 +56,15 @@ describe('aeron doctor reads', () => {
       shell.replace(process, { constrainedMemory: () => memory });
       // The first readings of the clock are disturbed.
       const clock = Object.assign(Object.create(platform.clock), { nanoTime: () => (ns += ns < 50_000 ? 5_000 : 700) });
-      const { socketBuffers, neededNodeVersion, maxOpenFiles, ...facts } = readMachine(
-        derivedPlatform(platform, { name, clock }),
-      );
+      const { socketBuffers, maxOpenFiles, ...facts } = readMachine(derivedPlatform(platform, { name, clock }));
       assert(socketBuffers.osMaxSocketRcvbufLength > 0);
       assert((maxOpenFiles ?? 0) >= 20);
-      assert.match(neededNodeVersion, /^\d+\.\d+/);
       return facts;
     };
-    const common = { nodeVersion: process.versions.node, clockReadNs: 700 };
+    const common = { cores: os.availableParallelism(), clockReadNs: 700 };
     const files = {
       '/.dockerenv': '',
       '/proc/self/cgroup': '1:cpu:/a\n0::/b',
-      '/sys/fs/cgroup/b/cpu.max': '50000 100000',
       '/sys/devices/system/clocksource/clocksource0/current_clocksource': 'hpet',
       '/sys/devices/system/clocksource/clocksource0/available_clocksource': 'tsc hpet ',
       '/proc/sys/net/ipv4/ip_local_port_range': '32768\t60999',
@@ -78,7 +74,6 @@ describe('aeron doctor reads', () => {
       ...common,
       system: 'linux',
       isContainer: true,
-      cores: 0.5,
       memoryLimit: 999,
       clockSource: { current: 'hpet', available: ['tsc', 'hpet'] },
       temporaryPorts: { first: 32_768, last: 60_999, reserved: '40000' },
@@ -87,7 +82,6 @@ describe('aeron doctor reads', () => {
       ...common,
       system: 'darwin',
       isContainer: false,
-      cores: os.availableParallelism(),
       memoryLimit: undefined,
       clockSource: undefined,
       temporaryPorts: undefined,

@@ -12,8 +12,6 @@ export const HEALTHY: Facts = {
   machine: {
     system: 'linux',
     isContainer: false,
-    nodeVersion: '26.0.0',
-    neededNodeVersion: '20.10',
     cores: 4,
     memoryLimit: undefined,
     maxOpenFiles: 1024,

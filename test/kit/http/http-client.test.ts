@@ -166,7 +166,7 @@ describe('the client for browsers', () => {
     it(`has less than 10 kB as ${name}, minified and gzipped`, async () => {
       const code = `export { ${name} } from ${JSON.stringify(join(ROOT, 'build/dist/kit-browser.js'))}`;
       const page = { name: 'page', resolveId: (id: string) => id, load: (id: string) => (id === 'page' ? code : null) };
-      const bundle = await rolldown({ input: 'page', plugins: [page], external: ['ws'], platform: 'browser' });
+      const bundle = await rolldown({ input: 'page', plugins: [page], platform: 'browser' });
       const { output } = await bundle.generate({ minify: true });
       await bundle.close();
       assert.deepEqual([output.length, output[0].imports], [1, []]);

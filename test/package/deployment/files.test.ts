@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../../scripts/run.ts';
 import { ownPorts } from '../../ports.ts';
 import { Place } from '../../robustness/place.ts';
 import { ControlPlane, KUBERNETES_PROGRAMS } from './control-plane.ts';
@@ -120,20 +119,6 @@ describe('The deployment files of the templates', () => {
     await add();
     assert.match(project.read(nginx), /server_name new.example/);
     assert.deepEqual(secrets(), earlier);
-  });
-
-  it('of ab2abc82 are reported, and replaced unless an edited script needs them', async () => {
-    const project = projects[TEMPLATES.indexOf('ledger')]!;
-    const script = 'deploy/production/lib/over-ssh.sh';
-    rmSync(project.pathOf('deploy'), { recursive: true });
-    cpSync(`${ROOT}/test/earlier/ab2abc82/deploy`, project.pathOf('deploy'), { recursive: true });
-    project.write(script, `${project.read(script)}# edited\n`);
-    assert.match(await project.addTarget(), /over-ssh.sh is out of date, and was kept/);
-    assert.match(project.read('deploy/production/up'), /common.sh/);
-    assert.match(await outputOf(project.start('aeron target')), /deploy\/production is out of date/);
-    rmSync(project.pathOf(script));
-    assert.doesNotMatch((await project.addTarget()) + (await outputOf(project.start('aeron target'))), /WARNING/);
-    assert.deepEqual(readdirSync(project.pathOf('deploy/production/lib')), ['probe.sh', 'settings.sh']);
   });
 
   it('are not written for invalid processes, or for a renamed project', async (test) => {

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { ROOT } from '../../../scripts/run.ts';
 import { addressesOf, kubernetesFiles } from '../../../src/cli/deployment/kubernetes.ts';
 import { planOf } from '../../../src/cli/deployment/plan.ts';
 import { KubernetesRuntime } from '../../../src/deployment/kubernetes/kubernetes-runtime.ts';
@@ -32,7 +31,6 @@ const DEPLOYMENT: Deployment = {
   workers: [],
   timeoutMs: 120_000,
 };
-const EARLIER_MANIFESTS = join(ROOT, 'test/earlier/ab2abc82/deploy/production/kubernetes/processes.yaml');
 const DOCKERFILE = 'deploy/production/Dockerfile';
 
 const SERVER = `#!/usr/bin/env node
@@ -287,44 +285,5 @@ describe('The Kubernetes runtime, with a real API server and controllers', { ski
       'kubernetes.io/arch': 'arm64',
       disk: 'ssd',
     });
-  });
-
-  it('takes over from the scripts of aeron-ts 0.4 after their failed rollout, and can go back to their version', async () => {
-    await kubelet.destroy();
-    for (const name of ['member', 'gateway', 'backup'].flatMap((it) => [`${it}-keys`, `${it}-variables`])) {
-      await kubelet.kubectl(`create secret generic ${name} --from-literal=AGE=old`);
-    }
-    const earlier = readFileSync(EARLIER_MANIFESTS, 'utf8').replace('minReadySeconds: 10', 'minReadySeconds: 0');
-    for (const [tag, ready] of [
-      ['one', 3],
-      ['broken', 2],
-    ] as const) {
-      const input = earlier.replaceAll('image: IMAGE', `image: registry.example.com/tickets:${tag}`);
-      await runProgram(['kubectl', 'apply', '--filename=-'], { input });
-      await expectTags('one', 'one', tag);
-      await expectReady(ready);
-    }
-    kubelet.disruptions.length = 0;
-    const { runtime, inventory } = await lock();
-    assert.deepEqual(inventory.obsolete, [{ name: 'gateway', process: 'gateway' }]);
-    await runtime.stop(inventory.obsolete);
-    await kubelet.kubectl('delete pod member-2');
-    await expectReady(3);
-    assert(kubelet.disruptions.splice(0).every(({ name }) => name === 'member-2'));
-    await runtime.install(
-      versionWith('edited', SERVER, () => earlier.replaceAll('image: IMAGE', "image: 'IMAGE' # edited")),
-    );
-    await runtime.install(versionWith('two', SERVER));
-    await start(runtime, [MEMBERS[0]!, BACKUP], 'two');
-    await runtime[Symbol.asyncDispose]();
-
-    const { runtime: later } = await lock();
-    await start(later, [BACKUP, MEMBERS[0]!], 'one');
-    assert.equal(`${await later.readFile(MEMBERS[0]!, '/keys/AGE')}`, 'old');
-    await start(later, MEMBERS.slice(0, 2), 'edited');
-    await later.finish('two', ['one', 'edited']);
-    assert.deepEqual(stoppedMembers(), ['member-0', 'member-0', 'member-0', 'member-1']);
-    assert.deepEqual(await tags(), ['edited', 'edited', 'one']);
-    assert.doesNotMatch(await kubelet.kubectl('get deployments'), /gateway/);
   });
 });

@@ -51,14 +51,8 @@ async function load(module: string, origin: string): Promise<Readonly<Record<str
 
 /** Explains why a module could not be loaded, in more detail than Node.js. */
 function reasonOf({ name, message, code }: Error & { readonly code?: string }, module: string): string {
-  if (code === 'ERR_UNKNOWN_FILE_EXTENSION' && /\.[cm]?ts$/.test(module)) {
-    return 'this version of Node.js does not run TypeScript; compile the module and name its .js file, or use Node.js 22.18 or later';
-  }
   if (code === 'ERR_MODULE_NOT_FOUND' && withSlashes(message).includes(`'${pathOfUrl(module)}'`)) {
-    return (
-      "there is no such file; write new URL('./service.js', import.meta.url) for a file in the directory of your program. If it is TypeScript, compile it " +
-      'first, or name the .ts file if your Node.js runs that'
-    );
+    return "there is no such file; write new URL('./service.ts', import.meta.url) for a file in the directory of your program";
   }
   return name === 'SyntaxError' ? `${message}; run it with \`node\` to see where` : message;
 }

@@ -59,7 +59,7 @@ function installHook(): void {
   }
 }
 
-/** Early versions of Node.js 20 do not expose their own formatter. */
+/** Deno exposes no formatter, and a library may have removed that of Node.js. */
 function formatPlainly(error: Error, frames: readonly NodeJS.CallSite[]): string {
   return [Error.prototype.toString.call(error), ...frames].join('\n    at ');
 }
