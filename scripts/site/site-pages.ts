@@ -28,9 +28,7 @@ export function writeSitePages(folder: string): string[] {
   };
   const index = read(INDEX);
   const listed = [...index.matchAll(/\]\(([^):]+\.md)\)/g)].map(([, target]) => join('docs', target!));
-  // Messages of earlier versions name these, so they keep their addresses, outside of the sidebar and the search.
-  const moved = manualPages().filter((page) => read(page).includes('\nThis page has moved. '));
-  const pages = [...new Set(['README.md', INDEX, ...listed, ...moved])];
+  const pages = [...new Set(['README.md', INDEX, ...listed])];
   const missing = manualPages().filter((page) => !pages.includes(page));
   if (missing.length > 0) {
     throw new Error(`${INDEX} does not list ${missing.join(', ')}`);
@@ -43,7 +41,7 @@ export function writeSitePages(folder: string): string[] {
     template.replace(/\$\{(\w+)\}/g, (_, part: string) => readme[part]!),
   );
   for (const page of pages.slice(1)) {
-    write(onSite(page), (moved.includes(page) ? '---\nsearch: false\n---\n' : '') + linked(page));
+    write(onSite(page), linked(page));
   }
   for (const image of filesBelow(join(ROOT, 'docs')).filter((file) => IMAGE.test(file))) {
     const copy = join(folder, relative(ROOT, image));

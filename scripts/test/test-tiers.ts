@@ -5,7 +5,7 @@ import { costOf, type Times } from './test-times.ts';
 export type Tier = 'npm test' | 'default CI' | '--all';
 
 /** The CPU seconds, by test/times.tsv, that `npm run check` allows. */
-const BUDGETS = { 'npm test': 250, 'default CI': 6000 } as const;
+const BUDGETS = { 'npm test': 250, 'default CI': 5400 } as const;
 
 /** `npm test` has the quick files up to this many CPU seconds. Default CI has the other quick files. */
 const MAX_QUICK_COST = 1.5;

@@ -11,19 +11,6 @@ describe('The pages in docs/', () => {
     assert.deepEqual(brokenMentions(ROOT, ['src', 'samples']), []);
   });
 
-  it('exist at the addresses that the messages of earlier versions print', () => {
-    const pages = [
-      'operate/releases',
-      'operate/rolling-restarts',
-      'operate/rolling-upgrades',
-      'aeron/changing-the-code',
-    ];
-    assert.deepEqual(
-      pages.filter((page) => !existsSync(join(ROOT, `docs/${page}.md`))),
-      [],
-    );
-  });
-
   it('have no broken links', () => {
     const others = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'samples/README.md'];
     assert.deepEqual(brokenLinks(ROOT, ['docs', ...others]), []);
