@@ -24,7 +24,7 @@ import { TestRecords } from './test-records.ts';
  */
 
 /** Generated files, those that only pass names on, and the one that sends signals: a fault there could end any program. */
-const LEFT_OUT = /codecs\/|deprecated|native-processes|\/(?:mod|internal)\.js$|^src\/simulation\/|^src\/.*-main\.js$/;
+const LEFT_OUT = /codecs\/|native-processes|\/(?:mod|internal)\.js$|^src\/simulation\/|^src\/.*-main\.js$/;
 /** The time that the tests which look for a fault take together without one. More seldom find it. */
 const BUDGET_MS = 15_000;
 /** A test that takes this many times as long as usual, and at least the shortest limit, hangs. */

@@ -45,7 +45,7 @@ export * as RingBufferDescriptor from './buffers/ring-buffer-descriptor.ts';
 export { AtomicCounter } from './counters/atomic-counter.ts';
 export { appendToLabel, putLabel } from './counters/counter-label.ts';
 export * as CountersDescriptor from './counters/counters-descriptor.ts';
-export { type CounterKey, CountersManager } from './counters/counters-manager.ts';
+export { CountersManager } from './counters/counters-manager.ts';
 export { CountersReader } from './counters/counters-reader.ts';
 export { enumName } from './enum-name.ts';
 export { DistinctErrorLog } from './errors/distinct-error-log.ts';
@@ -56,7 +56,7 @@ export {
   rethrowingErrorHandler,
 } from './errors/error-handler.ts';
 export * as ErrorLogDescriptor from './errors/error-log-descriptor.ts';
-export { describeErrorLog, dropOldErrorFiles, errorsIn, saveExistingErrors } from './errors/error-log-file.ts';
+export { describeErrorLog, dropOldErrorFiles, errorsIn } from './errors/error-log-file.ts';
 export * as ErrorLogReader from './errors/error-log-reader.ts';
 export { formatError, messageOf, withoutNumbers } from './errors/format-error.ts';
 export { describeLine, LOG_LEVELS, logLevelOf } from './errors/log-lines.ts';
@@ -64,12 +64,7 @@ export { printable, printableLines } from './errors/printable.ts';
 export { decodeFileText } from './file-text.ts';
 export { ComponentMarkFile, type OpenMarkFile, readMarkFileHeader } from './files/component-mark-file.ts';
 export { makeDurableDirectories } from './files/durable-directories.ts';
-export {
-  ACTIVATION_IN_PROGRESS_TIMESTAMP,
-  MarkFile,
-  type MarkFileLayout,
-  type MarkFileOptions,
-} from './files/mark-file.ts';
+export { ACTIVATION_IN_PROGRESS_TIMESTAMP, MarkFile } from './files/mark-file.ts';
 export { ensureMarkFileLink, resolveMarkFileDir } from './files/mark-file-link.ts';
 export { isLockedByOwner, lockFile, type OwnerFields, sealFile } from './files/owner-lock.ts';
 export { withReadOnlyMappings } from './files/read-only-mappings.ts';
@@ -104,7 +99,6 @@ export {
   renderOptionTable,
   resolveOptions,
   TIMEOUTS,
-  type UnknownProperty,
 } from './options/option-table.ts';
 export { parseProperties, parsePropertiesFile } from './options/properties-file.ts';
 export { formatDuration, formatSize, parseDuration, parseSize } from './options/units.ts';

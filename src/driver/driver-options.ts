@@ -30,7 +30,6 @@ const { TERM_MIN_LENGTH, TERM_MAX_LENGTH, PAGE_MIN_SIZE, PAGE_MAX_SIZE } = LogBu
  * to SHARED.
  */
 const THREADING_MODES = ['INVOKER', 'SHARED', 'SHARED_NETWORK', 'DEDICATED'] as const;
-export type ThreadingMode = (typeof THREADING_MODES)[number];
 
 /** Returns whether a client may terminate the driver. `token` comes from the client's request. */
 export type TerminationValidator = (aeronDirectoryName: string, token: Uint8Array) => boolean;

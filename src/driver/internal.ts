@@ -7,7 +7,6 @@ export {
   type DriverOptions,
   type GivenDriverOptions,
   type TerminationValidator,
-  type ThreadingMode,
 } from './driver-options.ts';
 export { driverFilesLength } from './logs/driver-memory.ts';
 export { describeShortage } from './logs/log-space.ts';

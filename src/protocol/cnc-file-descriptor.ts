@@ -54,15 +54,15 @@ export const CNC_FILE = 'cnc.dat';
 export const CNC_VERSION = 0x000200;
 
 export const CNC_VERSION_FIELD_OFFSET = 0;
-export const TO_DRIVER_BUFFER_LENGTH_FIELD_OFFSET = 4;
-export const TO_CLIENTS_BUFFER_LENGTH_FIELD_OFFSET = 8;
-export const COUNTERS_METADATA_BUFFER_LENGTH_FIELD_OFFSET = 12;
-export const COUNTERS_VALUES_BUFFER_LENGTH_FIELD_OFFSET = 16;
-export const ERROR_LOG_BUFFER_LENGTH_FIELD_OFFSET = 20;
-export const CLIENT_LIVENESS_TIMEOUT_FIELD_OFFSET = 24;
+const TO_DRIVER_BUFFER_LENGTH_FIELD_OFFSET = 4;
+const TO_CLIENTS_BUFFER_LENGTH_FIELD_OFFSET = 8;
+const COUNTERS_METADATA_BUFFER_LENGTH_FIELD_OFFSET = 12;
+const COUNTERS_VALUES_BUFFER_LENGTH_FIELD_OFFSET = 16;
+const ERROR_LOG_BUFFER_LENGTH_FIELD_OFFSET = 20;
+const CLIENT_LIVENESS_TIMEOUT_FIELD_OFFSET = 24;
 export const START_TIMESTAMP_FIELD_OFFSET = 32;
 export const PID_FIELD_OFFSET = 40;
-export const FILE_PAGE_SIZE_FIELD_OFFSET = 48;
+const FILE_PAGE_SIZE_FIELD_OFFSET = 48;
 export const META_DATA_LENGTH = 128;
 
 /** Upstream's drivers do not write a seal: see `lockFile`. */
@@ -88,7 +88,7 @@ export interface CncMetaData {
 }
 
 /** Total length of the metadata and all buffers in bytes. */
-export function computeUsedLength(metaData: CncMetaData): number {
+function computeUsedLength(metaData: CncMetaData): number {
   return (
     META_DATA_LENGTH +
     metaData.toDriverBufferLength +

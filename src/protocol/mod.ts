@@ -18,7 +18,7 @@
  * | the log                   | `LogBuffers` (the file), `LogBufferDescriptor` (layout, tails, positions), `FrameDescriptor` |
  * | the CnC file              | `CncFile` (create, tryMap), `CncFileDescriptor`; `CommonContext` for the directory around it |
  * | channels                  | `ChannelUri`, `ChannelUriStringBuilder`, `ChannelParameters` (names)            |
- * | shared counters           | `AeronCounters` (type ids), `SystemCounterDescriptor`, `StreamCounter`, `ChannelEndpointStatus`, `LocalSocketAddressStatus`, `HeartbeatTimestamp` |
+ * | shared counters           | `AeronCounters` (type ids), `SystemCounterDescriptor`, `StreamCounter`, `ChannelEndpointStatus`, `LocalSocketAddressStatus` |
  *
  * Programs get only channels, the layout of data frames, and the status of endpoints.
  *

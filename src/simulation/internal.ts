@@ -19,11 +19,10 @@ export { type Disturbance, disturb } from './disturb.ts';
 export { Draw } from './draw.ts';
 export { InvariantError } from './invariant-error.ts';
 export type { RunOutcome, RunSize } from './shrink.ts';
-export { SimulatedArchive } from './simulated-archive.ts';
 export { SimulatedCluster, type SimulatedClusterOptions } from './simulated-cluster.ts';
 export { SimulatedMediaDriver } from './simulated-media-driver.ts';
 export { SimulatedMember } from './simulated-member.ts';
-export { formatStoryLine, Story, type StoryLine } from './story.ts';
+export { formatStoryLine, Story } from './story.ts';
 export { type RunOptions, runSeeds } from './testing/runner.ts';
 export {
   AFTERWARDS_MS,

@@ -16,7 +16,8 @@ import type { GivenDriverOptions } from '../../src/driver/mod.ts';
 import type { Platform } from '../../src/platform/mod.ts';
 import { type HostOptions, type SimulatedHost, SimulatedWorld } from '../../src/platform/simulated/mod.ts';
 import { ChannelUriStringBuilder } from '../../src/protocol/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver } from '../../src/simulation/internal.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 export const SECOND_NS = 1_000_000_000;
 export const IPC = 'aeron:ipc?term-length=64k';

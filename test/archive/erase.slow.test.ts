@@ -4,8 +4,9 @@ import { eraseBefore, SourceLocation } from '../../src/archive/client/mod.ts';
 import { Catalog, RecordingReader } from '../../src/archive/server/mod.ts';
 import { runArchiveTool } from '../../src/archive/tool/mod.ts';
 import { checkHashes } from '../../src/operations/backup/saved-state.ts';
-import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, REPLAY_STREAM_ID, SECOND_NS, STREAM_ID } from './archive-world.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 /** A term has 62 messages, and a segment four terms. */
 const LENGTH = 1000;

@@ -4,8 +4,8 @@ import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { SourceLocation } from '../../src/archive/client/mod.ts';
 import { ArchiveMarkFile, Catalog } from '../../src/archive/server/mod.ts';
 import { AeronError } from '../../src/mod.ts';
-import { SimulatedArchive } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, STREAM_ID } from './archive-world.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 const codeIs = (code: string) => (error: unknown) => AeronError.is(error) && error.code === code;
 

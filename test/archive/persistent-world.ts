@@ -8,7 +8,8 @@ import {
 } from '../../src/archive/client/mod.ts';
 import { Aeron, type ExclusivePublication } from '../../src/client/mod.ts';
 import type { SimulatedHost } from '../../src/platform/simulated/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 export const SECOND_NS = 1_000_000_000;
 export const STREAM_ID = 33;

@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { ArchiveErrorCode, RecordingPos, RecordingSignal, SourceLocation } from '../../src/archive/client/mod.ts';
 import { Aeron } from '../../src/client/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
-import { SimulatedArchive } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, refusedWith, STREAM_ID } from './archive-world.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 const UDP = 'aeron:udp?endpoint=10.0.0.1:20121|term-length=64k';
 const { START, STOP, EXTEND } = RecordingSignal;

@@ -5,7 +5,8 @@ import { AeronArchive, ReplayMerge, type ReplayMergeParameters, SourceLocation }
 import { Aeron } from '../../src/client/mod.ts';
 import type { SimulatedHost, SimulatedProcess } from '../../src/platform/simulated/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 const SECOND_NS = 1_000_000_000;
 const STREAM_ID = 10;

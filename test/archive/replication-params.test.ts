@@ -11,8 +11,9 @@ import {
 } from '../../src/archive/client/mod.ts';
 import type { GivenArchiveOptions } from '../../src/archive/server/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, refusedWith, STREAM_ID } from './archive-world.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 const SOURCE = 'aeron:udp?endpoint=10.0.0.1:8010';
 const COPY = 'aeron:udp?endpoint=10.0.0.2:8010';

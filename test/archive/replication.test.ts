@@ -12,9 +12,10 @@ import {
 import { ControlResponseCode } from '../../src/archive/codecs/mod.ts';
 import type { GivenArchiveOptions } from '../../src/archive/server/mod.ts';
 import { AeronCounters } from '../../src/protocol/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver } from '../../src/simulation/internal.ts';
 import { ArchiveWorld, IPC, messagesOf, refusedWith, STREAM_ID } from './archive-world.ts';
 import { FakeArchive } from './fake-archive.ts';
+import { SimulatedArchive } from './simulated-archive.ts';
 
 const CONTROL_STREAM_ID = 10;
 const CONTROL_CHANNEL = 'aeron:udp?endpoint=10.0.0.1:8010';

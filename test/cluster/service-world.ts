@@ -7,7 +7,8 @@ import {
   type GivenServiceOptions,
   ServiceContainerEngine,
 } from '../../src/cluster/service/mod.ts';
-import { SimulatedArchive, SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
+import { SimulatedMediaDriver, SimulatedWorld } from '../../src/simulation/internal.ts';
+import { SimulatedArchive } from '../archive/simulated-archive.ts';
 import { FakeConsensusModule } from './fake-consensus-module.ts';
 
 export const SECOND_NS = 1_000_000_000;

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { AtomicBuffer } from '../../src/agrona/mod.ts';
 import { SocketAddress } from '../../src/platform/mod.ts';
+import { readMetaData } from '../../src/protocol/cnc-file-descriptor.ts';
 import * as protocol from '../../src/protocol/internal.ts';
 
 /** Bytes and texts written by a version of Aeron; see test/fixtures/protocol/README.md. */
@@ -360,7 +361,7 @@ for (const version of ['1.44.1', '1.51.0']) {
       const cnc = new Fixture(version, 'driver.txt').bytes('cnc');
       const { CncFileDescriptor } = protocol;
       assert.equal(CncFileDescriptor.cncVersionVolatile(cnc), CncFileDescriptor.CNC_VERSION);
-      const metaData = CncFileDescriptor.readMetaData(cnc);
+      const metaData = readMetaData(cnc);
       assert.equal(metaData.toDriverBufferLength, 1024 * 1024 + 768);
       assert.equal(metaData.toClientsBufferLength, 1024 * 1024 + 128);
       assert.equal(metaData.countersMetaDataBufferLength, metaData.countersValuesBufferLength * 4);

@@ -7,7 +7,6 @@ import * as protocol from '../../src/protocol/internal.ts';
 const {
   AeronCounters,
   ChannelEndpointStatus,
-  HeartbeatTimestamp,
   LocalSocketAddressStatus,
   FrameDescriptor,
   LogBufferDescriptor: Log,
@@ -108,26 +107,5 @@ describe('the counters of a driver', () => {
       [1, 2].map((status) => LocalSocketAddressStatus.findAddress(counters, status, 5)),
       ['a', undefined],
     );
-  });
-
-  it('have the heartbeat of a client under its id, until it is freed', () => {
-    const counters = newCounters();
-    for (const [typeId, clientId] of [
-      [12, 0],
-      [11, 7],
-      [11, 0],
-    ] as const) {
-      counters.allocate('', typeId, Uint8Array.of(clientId));
-    }
-    assert.deepEqual(
-      [0, 7, 8].map((id) => HeartbeatTimestamp.findCounterIdByRegistrationId(counters, 11, id)),
-      [2, 1, -1],
-    );
-    assert.deepEqual(
-      [0, 1, 2].map((id) => HeartbeatTimestamp.isActive(counters, id, 11, 0)),
-      [false, false, true],
-    );
-    counters.free(2);
-    assert.equal(HeartbeatTimestamp.isActive(counters, 2, 11, 0), false);
   });
 });

@@ -41,7 +41,7 @@ export interface Option<Value = unknown, Given = unknown> {
 }
 
 /** The default that applies with `timeouts` = local-network. */
-export interface ForLocalNetwork<Value> {
+interface ForLocalNetwork<Value> {
   readonly value: Value;
   readonly reason: string;
 }

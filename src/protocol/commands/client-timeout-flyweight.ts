@@ -9,7 +9,7 @@ import { readLong, requireLength } from './message-reader.ts';
  *    0 |                               client id                               |
  *      +--------+--------+--------+--------+--------+--------+--------+--------+
  */
-export const LENGTH = 8;
+const LENGTH = 8;
 
 export interface ClientTimeout {
   readonly clientId: number;

@@ -16,7 +16,7 @@ import { readLong, readSubjectId, requireLength } from './message-reader.ts';
  *   24 |                   registration id of the destination                  |
  *      +--------+--------+--------+--------+--------+--------+--------+--------+
  */
-export const LENGTH = 32;
+const LENGTH = 32;
 
 export interface DestinationByIdMessage extends CorrelatedMessage {
   readonly resourceRegistrationId: number;

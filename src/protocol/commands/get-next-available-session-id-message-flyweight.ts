@@ -14,7 +14,7 @@ import { readLong, requireLength } from './message-reader.ts';
  *   16 |             stream id             |
  *      +--------+--------+--------+--------+
  */
-export const LENGTH = 20;
+const LENGTH = 20;
 
 export interface GetNextAvailableSessionIdMessage extends CorrelatedMessage {
   readonly streamId: number;

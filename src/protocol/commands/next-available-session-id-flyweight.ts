@@ -11,7 +11,7 @@ import { readLong, requireLength } from './message-reader.ts';
  *    8 |          next session id          |
  *      +--------+--------+--------+--------+
  */
-export const LENGTH = 12;
+const LENGTH = 12;
 
 export interface NextAvailableSessionId {
   readonly correlationId: number;

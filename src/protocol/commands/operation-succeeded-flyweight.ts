@@ -9,7 +9,7 @@ import { readLong, requireLength } from './message-reader.ts';
  *    0 |                             correlation id                            |
  *      +--------+--------+--------+--------+--------+--------+--------+--------+
  */
-export const LENGTH = 8;
+const LENGTH = 8;
 
 export interface OperationSucceeded {
   readonly correlationId: number;

@@ -16,7 +16,7 @@ import * as RemoveMessageFlyweight from './remove-message-flyweight.ts';
  *   24 |                  flags: bit 0 revokes the publication                 |
  *      +--------+--------+--------+--------+--------+--------+--------+--------+
  */
-export const LENGTH = RemoveMessageFlyweight.LENGTH + 8;
+const LENGTH = RemoveMessageFlyweight.LENGTH + 8;
 const FLAGS_OFFSET = RemoveMessageFlyweight.LENGTH;
 const REVOKE_FLAG = 0x1;
 

@@ -11,7 +11,7 @@ import { readLong, requireLength } from './message-reader.ts';
  *    8 |             counter id            |
  *      +--------+--------+--------+--------+
  */
-export const LENGTH = 12;
+const LENGTH = 12;
 
 export interface StaticCounter {
   readonly correlationId: number;

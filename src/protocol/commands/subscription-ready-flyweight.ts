@@ -11,7 +11,7 @@ import { readLong, requireLength } from './message-reader.ts';
  *    8 |     channel status counter id     |
  *      +--------+--------+--------+--------+
  */
-export const LENGTH = 12;
+const LENGTH = 12;
 
 export interface SubscriptionReady {
   readonly correlationId: number;

@@ -28,7 +28,7 @@ const ERROR_STRING_FIELD_OFFSET = 36;
 
 export const MAX_ERROR_MESSAGE_LENGTH = 1023;
 export const MAX_ERROR_FRAME_LENGTH = HEADER_LENGTH + MAX_ERROR_MESSAGE_LENGTH;
-export const HAS_GROUP_ID_FLAG = 0x08;
+const HAS_GROUP_ID_FLAG = 0x08;
 
 const utf8Encoder = new TextEncoder();
 

@@ -28,9 +28,6 @@ export const HDR_TYPE_ERR = 0x04;
 export const HDR_TYPE_SETUP = 0x05;
 export const HDR_TYPE_RTTM = 0x06;
 export const HDR_TYPE_RES = 0x07;
-export const HDR_TYPE_ATS_DATA = 0x08;
-export const HDR_TYPE_ATS_SM = 0x09;
-export const HDR_TYPE_ATS_SETUP = 0x0a;
 export const HDR_TYPE_RSP_SETUP = 0x0b;
 export const HDR_TYPE_EXT = 0xffff;
 

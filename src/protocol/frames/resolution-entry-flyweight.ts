@@ -13,11 +13,11 @@ import { AeronError, type AtomicBuffer } from '../../agrona/internal.ts';
  *      |   name length   |  name ...
  *      +--------+--------+
  */
-export const RES_TYPE_NAME_TO_IP4_MD = 0x01;
-export const RES_TYPE_NAME_TO_IP6_MD = 0x02;
+const RES_TYPE_NAME_TO_IP4_MD = 0x01;
+const RES_TYPE_NAME_TO_IP6_MD = 0x02;
 /** Set when the entry describes the driver that sent it. */
 export const SELF_FLAG = 0x80;
-export const MAX_NAME_LENGTH = 512;
+const MAX_NAME_LENGTH = 512;
 
 const RES_TYPE_FIELD_OFFSET = 0;
 const RES_FLAGS_FIELD_OFFSET = 1;

@@ -4,9 +4,9 @@ import { Aeron, type ExclusivePublication, type Subscription } from '../../../..
 import { AeronError } from '../../../../src/platform/mod.ts';
 import { type SimulatedHost, type SimulatedProcess, SimulatedWorld } from '../../../../src/platform/simulated/mod.ts';
 import { InvariantError } from '../../../../src/simulation/invariant-error.ts';
-import { SimulatedArchive } from '../../../../src/simulation/simulated-archive.ts';
 import { SimulatedMediaDriver } from '../../../../src/simulation/simulated-media-driver.ts';
 import { Story } from '../../../../src/simulation/story.ts';
+import { SimulatedArchive } from '../../../archive/simulated-archive.ts';
 import type { SuiteOptions } from '../suite.ts';
 import type { ArchiveFault, ArchiveScenario, Interruption } from './archive-scenario.ts';
 

@@ -1,7 +1,7 @@
-import { errorsIn, KIB } from '../agrona/internal.ts';
-import { ArchiveEngine, ArchiveMarkFile, type GivenArchiveOptions } from '../archive/server/mod.ts';
-import type { SimulatedHost, SimulatedProcess } from '../platform/simulated/mod.ts';
-import { sleepUntilDue } from './sleep-until-due.ts';
+import { errorsIn, KIB } from '../../src/agrona/internal.ts';
+import { ArchiveEngine, ArchiveMarkFile, type GivenArchiveOptions } from '../../src/archive/server/mod.ts';
+import type { SimulatedHost, SimulatedProcess } from '../../src/platform/simulated/mod.ts';
+import { sleepUntilDue } from '../../src/simulation/sleep-until-due.ts';
 
 /** Small files, because all simulated machines share the memory of this one. For all other options, the usual defaults apply. */
 const DEFAULTS = {
