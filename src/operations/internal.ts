@@ -31,4 +31,5 @@ export {
 } from './store/mod.ts';
 export { backUpToStore, type ContinuousBackup, prepareContinuousBackup } from './store-backup.ts';
 export { hasWrongClock } from './take-backup.ts';
+export { type TarEntry, tarOf } from './tar.ts';
 export { systemClock, type WaitClock, type Waiter, waitUntil } from './waiter.ts';

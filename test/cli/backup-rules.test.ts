@@ -260,6 +260,12 @@ describe('the file of a backup', () => {
     const pipe = new PassThrough();
     return (await Promise.all([buffer(pipe), pack(directory, pipe, signal)]))[0];
   };
+  const withChecksum = (tar: Buffer) => {
+    const header = tar.fill(' ', 148, 156).subarray(0, 512);
+    const checksum = header.reduce((sum, byte) => sum + byte);
+    header.write(`${checksum.toString(8).padStart(6, '0')}\0`, 148);
+    return tar;
+  };
 
   it('is a tar archive of plain files that only their owner may read', async (context) => {
     const shell = new Shell(context);
@@ -273,7 +279,6 @@ describe('the file of a backup', () => {
       116: '0000000',
       124: '00000000011',
       136: '15000000000',
-      148: '        ',
       156: '0',
       257: 'ustar',
       263: '00',
@@ -281,17 +286,16 @@ describe('the file of a backup', () => {
     })) {
       expected.write(text, Number(offset));
     }
-    const checksum = expected.subarray(0, 512).reduce((sum, byte) => sum + byte);
-    expected.write(`${checksum.toString(8).padStart(6, '0')}\0`, 148);
-    assert.deepEqual(gunzipSync(await packed(shell.home)), expected);
+    assert.deepEqual(gunzipSync(await packed(shell.home)), withChecksum(expected));
     await assert.rejects(packed(shell.home, AbortSignal.abort()), { name: 'AbortError' });
-    // An entry without a length, and a symbolic link.
-    for (const [offset, text] of [
-      [124, 'x'],
-      [156, '2'],
+    // An entry without a length, a symbolic link, and a path that leads out.
+    for (const [offset, text, refusal] of [
+      [124, 'x', /a is not a whole backup .*Invalid tar number/],
+      [156, '2', /it has an entry "archive\/a"/],
+      [0, '../aaaaaa', /it has an entry "..\/aaaaaa"/],
     ] as const) {
-      const damaged = gzipSync(Buffer.from(expected).fill(text, offset, offset + 1));
-      await assert.rejects(unpack(Readable.from([damaged]), 'a', `${shell.home}/to`), /it has an entry "archive\/a"/);
+      const damaged = gzipSync(withChecksum(Buffer.from(expected).fill(text, offset, offset + text.length)));
+      await assert.rejects(unpack(Readable.from([damaged]), 'a', `${shell.home}/to`), refusal);
     }
   });
 

@@ -14,7 +14,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it, mock } from 'node:test';
 import { promisify } from 'node:util';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
+import { packTar } from 'modern-tar';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 import { parseArguments } from '../../src/cli/arguments.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
@@ -129,11 +130,8 @@ describe('aeron backup, aeron restore', () => {
     for (const [content, why] of [
       [whole.subarray(0, -4), /unexpected end of file/],
       [whole.map((byte, i) => (i === whole.length - 6 ? byte ^ 1 : byte)), /incorrect data check/],
-      [gzipSync('backup.json'), /it ends in the middle/],
-      [
-        gzipSync(Buffer.concat([Buffer.from('../out'), gunzipSync(whole).subarray(6, 512)])),
-        /it has an entry "\.\.\/out/,
-      ],
+      [gzipSync('backup.json'), /is not a whole backup .*truncated/],
+      [gzipSync(await packTar([{ header: { name: '../out', size: 0 } }])), /it has an entry "\.\.\/out/],
       [Buffer.from('a text'), /is not a whole backup of `aeron backup --file` \(incorrect header check\)/],
     ] as const) {
       writeFileSync(file, content);

@@ -2,31 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
+import ignore, { type Ignore } from 'ignore';
 import { ancestorsOf } from './package-json.ts';
-
-const WILDCARDS: Readonly<Record<string, string>> = { '**/': '(.*/)?', '/**': '/.+', '*': '[^/]*', '?': '[^/]' };
-const TOKEN =
-  /(?<=^|\/)\*\*\/|\/\*\*$|\\.|\[(?:[!^]|(?![!^]))(?:\]|(?!\]))(?:\[:\w+:\]|\\.|(?!\[:\w+:\])[^\]\\])*\]|[^\w/]/g;
-const CLASSES: Readonly<Record<string, string>> = {
-  alnum: 'a-zA-Z0-9',
-  alpha: 'a-zA-Z',
-  blank: ' \t',
-  cntrl: '\x7f\0-\x1f',
-  digit: '0-9',
-  graph: '!-~',
-  lower: 'a-z',
-  print: ' -~',
-  punct: '!-/:-@[-`{-~',
-  space: ' \t\n\r',
-  upper: 'A-Z',
-  xdigit: '0-9a-fA-F',
-};
 
 interface Rule {
   readonly folder: string;
   readonly line: string;
-  /** Tests a path from the folder. That of a folder ends with a slash. */
-  readonly expression: RegExp;
+  /** Tests a path from the folder, as if it were that of a file. */
+  readonly matcher: Ignore;
   /** Whether it singles out no file, like `dist/*` or `*.js`. */
   readonly isBlanket: boolean;
 }
@@ -66,18 +49,19 @@ export class IgnoreRules {
       return [];
     }
     const paths = ancestorsOf(file).filter((path) => !join(this.#home, sep).startsWith(join(path, sep)));
-    const ofPackage = this.#matches(join(this.#home, 'package.json'), '');
+    const ofPackage = this.#matches(join(this.#home, 'package.json'), false);
     return paths.flatMap((path) =>
-      this.#matches(path, path === file ? '' : '/')
+      this.#matches(path, path !== file)
         .filter((rule) => !(rule.isBlanket && ofPackage.includes(rule)))
         .map(({ isBlanket, folder, line }) => (isBlanket ? [folder, line, paths.at(-1)].join() : path)),
     );
   }
 
-  #matches(path: string, ending: '' | '/'): Rule[] {
-    const withSlashes = path.replaceAll(sep, '/') + ending;
-    const rules = this.#rulesIn(dirname(path)).filter(({ folder, expression }) =>
-      expression.test(bytesOf(withSlashes.slice(folder.length))),
+  #matches(path: string, isFolder: boolean): Rule[] {
+    const withSlashes = path.replaceAll(sep, '/');
+    const rules = this.#rulesIn(dirname(path)).filter(
+      ({ folder, line, matcher }) =>
+        (isFolder || !line.endsWith('/')) && matcher.ignores(bytesOf(withSlashes.slice(folder.length))),
     );
     return rules.slice(rules.findLastIndex(({ line }) => line.startsWith('!')) + 1);
   }
@@ -97,31 +81,12 @@ export class IgnoreRules {
   }
 }
 
-/** See gitignore(5). An invalid pattern matches nothing. */
-function parseRule(line: string, folder: string, ignoresCase: boolean): Rule {
-  const pattern = bytesOf(line)
-    .replace(/^!|\/$/g, '')
-    .replace(/(?<!\\)\*{3,}/g, '**');
-  const source = (
-    pattern.includes('/') ? pattern.replace(/^\/\*\*$/, '**/*').replace(/^\//, '') : `**/${pattern}`
-  ).replace(TOKEN, (token) => WILDCARDS[token] ?? translate(token));
-  const expression = new RegExp(`^${source}(?<!/)${line.endsWith('/') ? '/' : '/?'}$`, ignoresCase ? 'is' : 's');
-  return { folder, line, expression, isBlanket: /(^|\/)\*+(\.[cm]?js)?$/.test(pattern) };
-}
-
-/** The regular expression for one character, or for a set in brackets. */
-function translate(token: string): string {
-  const literal = (text: string): string => text.at(-1)!.replace(/\W/, '\\$&');
-  const [, negation, set] = /^\[([!^])?(.+)\]$/.exec(token) ?? [];
-  if (set === undefined) {
-    return token === '[' || token === '\\' ? '[]' : literal(token);
-  }
-  const members = set.replace(
-    /\[:(\w+):\]|\\?(.)(?:-\\?(.))?/g,
-    (_, name: string | undefined, from: string, to: string = from) =>
-      name ? (CLASSES[name] ?? '') : `${literal(from)}-${literal(to < from ? from : to)}`,
-  );
-  return `(?!/)[${negation ? '^' : ''}${members}]`;
+/** A rule alone, and without its negation. It must match a path itself, not one of its folders, so these are included again. */
+function parseRule(line: string, folder: string, ignoreCase: boolean): Rule {
+  const pattern = bytesOf(line).replace(/^!|\/$/g, '');
+  const escaped = pattern.replace(/^[!#]|(?<!\\) $/g, '\\$&');
+  const matcher = ignore({ ignoreCase, allowRelativePaths: true }).add([escaped, '!*/']);
+  return { folder, line, matcher, isBlanket: /(^|\/)\*+(\.[cm]?js)?$/.test(pattern) };
 }
 
 /** For git, a wildcard matches bytes, not characters. */
