@@ -101,10 +101,10 @@ const code = {
     cleanDir: true,
     entryFileNames: '[name].js',
     chunkFileNames: nameOfChunk,
-    // Node.js would scan doc comments at each start, and keep them in each thread. Declarations and `src` have them.
+    // Node.js would scan doc comments at each start, and keep them in each thread. Declarations have them.
     comments: { jsdoc: false },
-    sourcemap: true,
-    // The package ships `src`, to which the maps point.
+    // For profiles and tests. The package has neither the maps nor `src`, so the bundles do not name them.
+    sourcemap: 'hidden',
     sourcemapExcludeSources: true,
     banner: licencesOf,
   },

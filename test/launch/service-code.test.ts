@@ -10,10 +10,11 @@ const FILES = {
   'service.mjs': `import { readFileSync } from 'node:fs';
     import rate from 'rates';
     const name = 'fee';
-    const { fee } = await import('./' + name + '.mjs');
+    const { fee } = await import('./' + name + '.mts');
     debugger;
     export default fee + rate + Number(readFileSync(new URL('./limit.txt', import.meta.url), 'utf8'));`,
-  'fee.mjs': 'export const fee = 1;',
+  'fee.mts': `import { percent } from './percent.cts'; export const fee: number = percent;`,
+  'percent.cts': 'exports.percent = 1 as number;',
   'limit.txt': '100',
   'node_modules/rates/index.js': "module.exports = require('./de.json').percent;",
   'node_modules/rates/de.json': '{ "percent": 19 }',
@@ -43,7 +44,7 @@ describe('the code of a service', () => {
     for (const [name, text] of Object.entries(FILES).filter(([name]) => name !== 'client.mjs')) {
       codes.push(await codeOf({ [name]: `${text} ` }));
     }
-    assert.equal(new Set(codes).size, 6);
+    assert.equal(new Set(codes).size, 7);
   });
 
   it('does not include aeron-ts', async () => {

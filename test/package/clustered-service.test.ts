@@ -18,5 +18,6 @@ it('the clustered-service template, from the package, passes its tests and survi
     readFileSync(schema, 'utf8').replace('version="0"', 'version="1"').replace('type="Side"/>', `$&${field}`),
   );
   await followReadme(keeper);
+  await keeper.run('npm run check');
   assert.match(readFileSync(join(keeper.folder, 'src/generated/messages.ts'), 'utf8'), /fee\?: bigint/);
 });

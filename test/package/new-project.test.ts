@@ -8,6 +8,7 @@ import { Child } from '../interop/child.ts';
 import { ownPorts } from '../ports.ts';
 import { consoleBlocks, patternOf } from '../samples/console-blocks.ts';
 import { PACKAGE, PackedProject } from './packed-project.ts';
+import { runReadmePrograms } from './readme-programs.ts';
 
 const LONG_MS = 120_000;
 const DEFAULT_MEMBERS = 'localhost:9000,localhost:9010,localhost:9020';
@@ -79,7 +80,9 @@ describe('`aeron new`, from the package', () => {
       if (next.startsWith('curl')) {
         gateway = /http:\S+/.exec(await dev.line(/Gateway/))![0];
       } else if (next === 'npm test') {
-        writeFileSync(source('own.test.ts'), "console.log('own tests run');\n");
+        // `npm start` checks its types later.
+        const text = "new Map<Temporal.Instant, string>().getOrInsert(Temporal.Now.instant(), 'own tests run')";
+        writeFileSync(source('own.test.ts'), `console.log(${text});\n`);
       } else if (next.includes('is down')) {
         dev.type('k\n');
       } else if (next.includes('Deployed')) {
@@ -130,19 +133,14 @@ describe('`aeron new`, from the package', () => {
     assert.equal(await started.exit(LONG_MS), 0, started.output);
   });
 
-  it('comes with a README.md whose programs run', async () => {
-    const readme = readFileSync(join(place.folder, 'README.md'), 'utf8');
-    const blocks = [...readme.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code!);
-    mkdirSync(join(place.directory, 'readme'));
-    for (const [index, file] of ['kit.ts', 'service.ts', 'main.ts'].entries()) {
-      writeFileSync(join(place.directory, 'readme', file), blocks[index]!);
-    }
-    assert.equal(place.compile('readme', { skipLibCheck: true }), '');
-    for (const program of ['kit.js', 'main.js']) {
-      const shop = start('readme', process.execPath, program, `localhost:${ownPorts() + 30}`);
-      assert.equal(await shop.exit(LONG_MS), 0, shop.output);
-      assert.match(shop.output, /^98$/m);
-    }
+  it('comes with a README.md whose programs run', () => runReadmePrograms(place.directory));
+
+  it('writes a shop that passes its tests', async () => {
+    const created = aeron('shop', '--template', 'shop');
+    assert.equal(await created.exit(LONG_MS), 0, created.output);
+    const tests = start('shop', 'npm', 'test');
+    assert.equal(await tests.exit(LONG_MS), 0, tests.output);
+    assert.match(tests.output, /\bpass [1-9]/);
   });
 
   it('writes a project that uses the installed version, from the registry or as a tarball', async () => {

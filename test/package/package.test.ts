@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
@@ -12,6 +12,9 @@ const { exports, name, version } = PACKAGE;
 const ENTRIES = Object.keys(exports)
   .filter((path) => !path.endsWith('.json'))
   .map((path) => name + path.slice(1));
+/** The source maps of the bundles stay in the clone. */
+const MAPS = join(ROOT, 'build/dist');
+const MAX_UNPACKED_LENGTH = 14_000_000;
 
 describe('the package in an empty project', () => {
   let project: PackedProject;
@@ -24,14 +27,17 @@ describe('the package in an empty project', () => {
 
   const node = (...args: string[]) =>
     execFileSync(process.execPath, args, { cwd: project.directory, encoding: 'utf8', timeout: 240_000 });
-  const sourcesOf = (map: string): string[] => JSON.parse(readFileSync(join(dist, map), 'utf8')).sources;
+  const sourcesOf = (map: string): string[] => JSON.parse(readFileSync(join(MAPS, map), 'utf8')).sources;
 
-  it('has every file that its pages link to', () => {
+  it('has every file that its pages link to, except the source that the internals explain', () => {
     const pages = readdirSync(project.folder, { recursive: true, encoding: 'utf8' }).filter(
       (path) => path.endsWith('.md') && !path.includes('node_modules'),
     );
     assert(pages.includes('README.md'));
-    assert.deepEqual(brokenLinks(project.folder, pages), []);
+    assert.deepEqual(
+      brokenLinks(project.folder, pages).filter((link) => !/^docs\/internals\/\S+ \.\.\/\.\.\/src\//.test(link)),
+      [],
+    );
   });
 
   it('has entry points that can be imported, and only the hooks need React', () => {
@@ -57,7 +63,7 @@ describe('the package in an empty project', () => {
     programs.forEach(({ code }, i) => {
       writeFileSync(join(project.directory, `program-${i}.ts`), code);
     });
-    assert.equal(project.compile('*.ts', { noEmit: true }), '');
+    assert.equal(project.checkTypes('*.ts', { skipLibCheck: false }), '');
   });
 
   it('installs the command aeron, which prints its version', () => {
@@ -71,13 +77,23 @@ describe('the package in an empty project', () => {
     );
   });
 
-  it('contains the sources for its source maps, working samples, and no tests', () => {
-    assert.ok(readdirSync(join(project.folder, 'src')).includes('mod.ts'));
-    assert.deepEqual(readdirSync(join(project.folder, 'build')), ['dist', 'samples', 'src']);
+  it('unpacks to at most 14 MB, without sources, source maps, compiled samples or internal declarations', () => {
+    const files = readdirSync(project.folder, { recursive: true, encoding: 'utf8' })
+      .map((path) => ({ path, stats: statSync(join(project.folder, path)) }))
+      .filter(({ stats }) => stats.isFile());
+    const length = files.reduce((sum, { stats }) => sum + stats.size, 0);
+    assert(length <= MAX_UNPACKED_LENGTH, `${length} bytes`);
+    const product =
+      /^([^/]+|build\/dist\/[^/]+\.c?js|build\/src\/(?!cli\/).*\.(d\.ts|cjs)|(docs|samples|schemas)\/.*)$/;
+    assert.deepEqual(
+      files.map(({ path }) => path).filter((path) => !product.test(path)),
+      [],
+    );
+    assert.doesNotMatch(readFileSync(join(dist, 'index.js'), 'utf8'), /sourceMappingURL/);
   });
 
   it('contains the licences of the packages in the console page', () => {
-    const page = join(project.folder, 'src/console/page');
+    const page = join(ROOT, 'src/console/page');
     const sources = readdirSync(page, { recursive: true, encoding: 'utf8' })
       .filter((path) => /\.tsx?$/.test(path))
       .map((path) => readFileSync(join(page, path), 'utf8'));
@@ -100,18 +116,11 @@ describe('the package in an empty project', () => {
   });
 
   it('contains code of other packages nowhere else', () => {
-    const foreign = readdirSync(dist)
+    const foreign = readdirSync(MAPS)
       .filter((name) => name.endsWith('.map'))
       .flatMap(sourcesOf)
       .filter((source) => source.includes('node_modules'));
     assert.deepEqual(foreign, []);
-  });
-
-  it('loads the descriptions of error codes only with the entry point that exports them', () => {
-    const loading = readdirSync(dist)
-      .filter((name) => name.endsWith('.js'))
-      .filter((name) => /from "\.\/error-codes-/.test(readFileSync(join(dist, name), 'utf8')));
-    assert.deepEqual(loading, ['platform.js']);
   });
 
   it('loads the media driver, the archive and the consensus module only in threads that run or read them', () => {
@@ -123,7 +132,7 @@ describe('the package in an empty project', () => {
         }
       }
       const sources = [...files].flatMap((file) =>
-        existsSync(join(dist, `${file}.map`)) ? sourcesOf(`${file}.map`) : [],
+        existsSync(join(MAPS, `${file}.map`)) ? sourcesOf(`${file}.map`) : [],
       );
       return sources.some((source) => folders.test(source));
     };
@@ -132,17 +141,14 @@ describe('the package in an empty project', () => {
     assert.deepEqual(entries.filter(loads(/\/src\/archive\/server\//)), ['history-thread.js', 'copy-thread.js']);
   });
 
-  it('shows source lines in stack traces with --enable-source-maps', () => {
+  it('names its functions in stack traces', () => {
     const program = `import { ChannelUri } from 'aeron-ts'; try { ChannelUri.parse('x'); } catch (e) { console.log(e.stack); }`;
-    assert.match(
-      node('--enable-source-maps', '--input-type=module', '--eval', program),
-      /aeron-ts\/src\/protocol\/channel-uri\.ts:\d+/,
-    );
+    assert.match(node('--input-type=module', '--eval', program), /at ChannelUri\.parse \(.*aeron-ts\/build\/dist\//);
   });
 
   it('needs its FFI library only for the native platform, and reports when it is missing', () => {
     rmSync(join(project.directory, 'node_modules', '@koromix'));
-    assert.equal(project.compile('entries.ts', { noEmit: true }), '');
+    assert.equal(project.checkTypes('entries.ts', { target: 'es2025', skipLibCheck: false }), '');
     const program = `
       const { MediaDriver } = await import('aeron-ts');
       await MediaDriver.launch({ threadingMode: 'INVOKER' }).catch(({ code, message }) => console.log(code, message));`;

@@ -43,11 +43,10 @@ export class PackedProject {
     writeFileSync(join(this.directory, 'package.json'), '{ "type": "module" }');
   }
 
-  /**
-   * Compiles with the options that the README recommends, and returns the compiler's output, which is empty on success.
-   */
-  compile(include: string, options: Readonly<Record<string, unknown>>): string {
-    const compilerOptions = { module: 'nodenext', target: 'es2022', types: ['node'], strict: true, ...options };
+  /** Checks types with the options that install.md gives, and returns the compiler's output, which is empty on success. */
+  checkTypes(include: string, options: Readonly<Record<string, unknown>> = {}): string {
+    const [, config] = /^```json\n(.*?)^```/ms.exec(readFileSync(join(ROOT, 'docs/start/install.md'), 'utf8'))!;
+    const compilerOptions = { ...JSON.parse(config!).compilerOptions, ...options };
     writeFileSync(join(this.directory, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: [include] }));
     const { status, stdout } = spawnSync(tool('tsc'), ['-p', this.directory], { encoding: 'utf8' });
     return status === 0 ? '' : stdout || `tsc ended with ${status}`;

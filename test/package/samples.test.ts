@@ -16,55 +16,55 @@ type Programs = Readonly<Record<string, { readonly words: readonly string[]; rea
 
 /** Samples that run until they get a signal. They start first, because the others of their folder need them. */
 const SERVERS: Programs = {
-  'basic-auction/cluster-main.js': {
-    words: ['--service', join('build', 'basic-auction', 'exercises', 'query-service.js'), '0'],
+  'basic-auction/cluster-main.ts': {
+    words: ['--service', join('samples', 'basic-auction', 'exercises', 'query-service.ts'), '0'],
     prints: /oldState=LEADER_READY newState=CLOSED/,
   },
-  'order-book/member-main.js': { words: [], prints: /^member 0 has started$/ },
-  'locks/member-main.js': { words: [], prints: /^member 0 has started$/ },
-  'locks/page-main.js': { words: [String(PORT_BASE + 140)], prints: /^open http:\/\/localhost:\d+$/ },
-  'http/member-main.js': { words: [], prints: /^member 0 has started$/ },
-  'http/node-main.js': { words: [String(PORT_BASE + 141)], prints: /^open http:/ },
-  'http/express-main.js': { words: [String(PORT_BASE + 142)], prints: /^listening at http:/ },
-  'http/fastify-main.js': { words: [String(PORT_BASE + 143)], prints: /^listening at http:/ },
+  'order-book/member-main.ts': { words: [], prints: /^member 0 has started$/ },
+  'locks/member-main.ts': { words: [], prints: /^member 0 has started$/ },
+  'locks/page-main.ts': { words: [String(PORT_BASE + 140)], prints: /^open http:\/\/localhost:\d+$/ },
+  'http/member-main.ts': { words: [], prints: /^member 0 has started$/ },
+  'http/node-main.ts': { words: [String(PORT_BASE + 141)], prints: /^open http:/ },
+  'http/express-main.ts': { words: [String(PORT_BASE + 142)], prints: /^listening at http:/ },
+  'http/fastify-main.ts': { words: [String(PORT_BASE + 143)], prints: /^listening at http:/ },
 };
 
 /** The expected output of each other sample with its arguments. */
 const PROGRAMS: Programs = {
-  'hello.js': { words: [], prints: /^hello$/ },
-  'record-and-replay.js': { words: ['recorded', String(PORT_BASE + 200)], prints: /^recording 0 of stream 1001$/ },
-  'ping-pong.js': { words: ['50', String(PORT_BASE + 230)], prints: /^50 round trips: p50 \d+ µs/ },
-  'throughput.js': { words: ['100000'], prints: /^100000 messages of 32 bytes: [\d,]+ messages\/s$/ },
-  'file-transfer.js': {
+  'hello.ts': { words: [], prints: /^hello$/ },
+  'record-and-replay.ts': { words: ['recorded', String(PORT_BASE + 200)], prints: /^recording 0 of stream 1001$/ },
+  'ping-pong.ts': { words: ['50', String(PORT_BASE + 230)], prints: /^50 round trips: p50 \d+ µs/ },
+  'throughput.ts': { words: ['100000'], prints: /^100000 messages of 32 bytes: [\d,]+ messages\/s$/ },
+  'file-transfer.ts': {
     words: [SENT_FILE, 'received', String(PORT_BASE + 231)],
     prints: new RegExp(`^received ${statSync(SENT_FILE).size} bytes, and the SHA-256 matches$`),
   },
-  'response-channels.js': { words: [String(PORT_BASE + 232)], prints: /^ada got "hello, ada", bob got "hello, bob"$/ },
-  'replay-merge.js': { words: ['merged', String(PORT_BASE + 234)], prints: /^received all \d{5,} messages in order$/ },
-  'extension/main.js': { words: ['sum-data', '5'], prints: /^sum 5$/ },
-  'counter/main.js': { words: ['counter-data', 'to', 'be'], prints: /^to: 1, be: 1$/ },
-  'coins/day-main.js': { words: ['coins-data', `localhost:${PORT_BASE + 160}`], prints: /^The log is in / },
-  'double-entry/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 170}`], prints: /^4: 50 from shop to fees/ },
-  'lobby/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 175}`], prints: /^ada and bob play in room 1$/ },
-  'scheduler/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 180}`], prints: /^now due: send ada/ },
-  'feature-flags/main.js': { words: ['jobs-data', `localhost:${PORT_BASE + 185}`], prints: /^ada and 2\d\d of 1000/ },
-  'tickets/kit-main.js': { words: [`localhost:${PORT_BASE + 190}`], prints: /^98$/ },
-  'tickets/main.js': { words: [`localhost:${PORT_BASE + 190}`], prints: /^98$/ },
-  'own-pace/main.js': { words: ['own-pace-data'], prints: /^service 0 .*: 200, service 1 .*: 200, service 2 .*: 200$/ },
-  'basic-auction/client-main.js': { words: ['10', '1', '1'], prints: /^SessionMessage\(\d+, 0,10, \d+, true\)$/ },
-  'basic-auction/exercises/competing-customers.js': {
+  'response-channels.ts': { words: [String(PORT_BASE + 232)], prints: /^ada got "hello, ada", bob got "hello, bob"$/ },
+  'replay-merge.ts': { words: ['merged', String(PORT_BASE + 234)], prints: /^received all \d{5,} messages in order$/ },
+  'extension/main.ts': { words: ['sum-data', '5'], prints: /^sum 5$/ },
+  'counter/main.ts': { words: ['counter-data', 'to', 'be'], prints: /^to: 1, be: 1$/ },
+  'coins/day-main.ts': { words: ['coins-data', `localhost:${PORT_BASE + 160}`], prints: /^The log is in / },
+  'double-entry/main.ts': { words: ['jobs-data', `localhost:${PORT_BASE + 170}`], prints: /^4: 50 from shop to fees/ },
+  'lobby/main.ts': { words: ['jobs-data', `localhost:${PORT_BASE + 175}`], prints: /^ada and bob play in room 1$/ },
+  'scheduler/main.ts': { words: ['jobs-data', `localhost:${PORT_BASE + 180}`], prints: /^now due: send ada/ },
+  'feature-flags/main.ts': { words: ['jobs-data', `localhost:${PORT_BASE + 185}`], prints: /^ada and 2\d\d of 1000/ },
+  'tickets/kit-main.ts': { words: [`localhost:${PORT_BASE + 190}`], prints: /^98$/ },
+  'tickets/main.ts': { words: [`localhost:${PORT_BASE + 190}`], prints: /^98$/ },
+  'own-pace/main.ts': { words: ['own-pace-data'], prints: /^service 0 .*: 200, service 1 .*: 200, service 2 .*: 200$/ },
+  'basic-auction/client-main.ts': { words: ['10', '1', '1'], prints: /^SessionMessage\(\d+, 0,10, \d+, true\)$/ },
+  'basic-auction/exercises/competing-customers.ts': {
     words: ['--bids', '1', '11', '12'],
     prints: /^customer 1[12]: SessionMessage\(/,
   },
-  'basic-auction/exercises/query-client.js': { words: [], prints: /^best price \d+ of customer 1[012]$/ },
-  'basic-auction/exercises/shared-prices.js': {
+  'basic-auction/exercises/query-client.ts': { words: [], prints: /^best price \d+ of customer 1[012]$/ },
+  'basic-auction/exercises/shared-prices.ts': {
     words: ['--egress', `aeron:udp?endpoint=224.20.30.39:${PORT_BASE + 201}|interface=localhost`, '--bids', '1', '13'],
     prints: /^mine: best price \d+ of customer 1[0-3]$/,
   },
-  'order-book/trader-main.js': { words: ['ada', '1'], prints: /^ada has 0 pieces$/ },
-  'order-book/market-main.js': { words: ['1'], prints: /^bid .*, ask / },
-  'locks/worker-main.js': { words: ['ada', '1'], prints: /^the counter is at \d+$/ },
-  'http/client-main.js': {
+  'order-book/trader-main.ts': { words: ['ada', '1'], prints: /^ada has 0 pieces$/ },
+  'order-book/market-main.ts': { words: ['1'], prints: /^bid .*, ask / },
+  'locks/worker-main.ts': { words: ['ada', '1'], prints: /^the counter is at \d+$/ },
+  'http/client-main.ts': {
     words: [141, 142, 143].map((offset) => `http://127.0.0.1:${PORT_BASE + offset}/api`),
     prints: /^bob has only 15 coins$/,
   },
@@ -84,7 +84,7 @@ describe('the samples in an installed package', () => {
       OWN_PACE_PORT_BASE: String(PORT_BASE + 110),
       MEMBERS: `localhost:${PORT_BASE + (file.startsWith('locks/') ? 120 : file.startsWith('http/') ? 150 : 130)}`,
     };
-    const args = [join('build', file), ...place, ...words];
+    const args = [join('samples', file), ...place, ...words];
     const child = new Child(file, process.execPath, args, environment, project.directory);
     children.push(child);
     return child;
@@ -105,8 +105,8 @@ describe('the samples in an installed package', () => {
     rmSync(memory, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 });
   });
 
-  it('compile unchanged, and work', async () => {
-    assert.equal(project.compile('samples', { outDir: 'build', rootDir: 'samples', skipLibCheck: true }), '');
+  it('have correct types, and work in a copy', async () => {
+    assert.equal(project.checkTypes('samples'), '');
     const sampleOf = (file: string) => file.split('/')[0];
     for (const sample of new Set(Object.keys({ ...SERVERS, ...PROGRAMS }).map(sampleOf))) {
       const own = (programs: Programs) => Object.entries(programs).filter(([file]) => sampleOf(file) === sample);
@@ -128,17 +128,9 @@ describe('the samples in an installed package', () => {
   });
 
   it('are all tested here', () => {
-    const programs = readdirSync(join(project.directory, 'samples'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => /(^[^/]+|main|exercises\/.*)\.ts$/.test(file) && !file.endsWith('service.ts'))
-      .map((file) => file.replace(/\.ts$/, '.js'));
+    const programs = readdirSync(join(project.directory, 'samples'), { recursive: true, encoding: 'utf8' }).filter(
+      (file) => /(^[^/]+|main|exercises\/.*)\.ts$/.test(file) && !file.endsWith('service.ts'),
+    );
     assert.deepEqual(programs.sort(), Object.keys({ ...SERVERS, ...PROGRAMS }).sort());
-  });
-
-  it('also work in the repository', async () => {
-    const file = join(project.folder, 'build', 'samples', 'hello.js');
-    const child = new Child('hello', process.execPath, [file], {}, project.directory);
-    children.push(child);
-    await child.line(/^hello$/, LONG_MS);
-    assert.equal(await child.exit(LONG_MS), 0);
   });
 });

@@ -180,14 +180,17 @@ function pack(home: string, own: Manifest, folder: string): void {
   }
 }
 
-/** Copies a file, or the files of a folder that end with `suffix`. Unlike `cpSync`, it works in the archives of Yarn. */
+/**
+ * Copies a file, or the files of a folder that end with `suffix`, and the lists of what npm leaves out. Unlike `cpSync`, it works in
+ * the archives of Yarn.
+ */
 function copy(from: string, to: string, suffix: string): void {
   if (statSync(from).isDirectory()) {
     mkdirSync(to, { recursive: true });
     for (const name of readdirSync(from)) {
       copy(join(from, name), join(to, name), suffix);
     }
-  } else if (from.endsWith(suffix)) {
+  } else if (from.endsWith(suffix) || basename(from) === '.npmignore') {
     writeFileSync(to, readFileSync(from));
   }
 }
