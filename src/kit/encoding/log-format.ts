@@ -128,6 +128,16 @@ const FIRST_FORMATS = {
   everyRefusal: 10,
   /** `take` of a scan is the built-in iterator helper. Before, it returned an array. */
   scanHelpers: 10,
+  /** Overdue timers run before a command, in its log entry. */
+  timersFirst: 10,
+  /** A timer cannot replace one of another name. */
+  ownTimerKeys: 10,
+  /** A timer whose handler fails for any reason runs again later, and commands do not wait for that. */
+  keptTimers: 10,
+  /** The results of timers and of outcome handlers have no maximum length. */
+  unreadResults: 10,
+  /** A caller's idempotency key stays for a week while there is room. Time without a leader does not count, and snapshots contain it. */
+  lastingKeys: 10,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;
