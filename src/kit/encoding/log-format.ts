@@ -126,6 +126,12 @@ const FIRST_FORMATS = {
 
   /** The strictness has no effect, and snapshots no longer contain it. */
   everyRefusal: 10,
+  /** Each run of a row step or a default gets its own copy of the row, and is compared with a second one. */
+  ownRows: 10,
+  /** A new key or index may name a field that the stored rows get by a default, and a new key may come with an index of elements. */
+  convertedKeys: 10,
+  /** Snapshots have the types of the initial state, and a definition that starts from one gives stored rows their defaults. */
+  checkedStarts: 10,
   /** `take` of a scan is the built-in iterator helper. Before, it returned an array. */
   scanHelpers: 10,
   /** Overdue timers run before a command, in its log entry. */
