@@ -335,7 +335,7 @@ async function createMember(
   const members = checkMemberCount(memberCount, state.directory.root);
   const noteMembers = (directory: string) => {
     sideFiles(directory).replace('restored-members', memberIds?.join());
-    writeMemberCount(directory, { members, format: 1 }, platform);
+    writeMemberCount(directory, { members }, platform);
   };
   const asideIn = (root: string, index: number) => join(root, 'set-aside', `${index + 1}`);
   const fill = async (incomplete: string) => {

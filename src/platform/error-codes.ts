@@ -302,10 +302,7 @@ export const ERROR_CODES = {
   EDQUOT: ['The user of this process has used up the disk quota.', 'Raise the quota, or delete files.'],
   EEXIST: ['A file of this name exists already.', 'Move the file away, or choose another name.'],
   EFBIG: ['The file is longer than the file system, or Node.js, can handle.', 'Choose shorter terms or segments.'],
-  EFFECTS_UNAVAILABLE: [
-    'The log format is below 5, or the leader does not know its timeline.',
-    'Update aeron-ts on all members; the format changes an hour later. In the second case, run `aeron effects <members> resume`.',
-  ],
+  EFFECTS_UNAVAILABLE: ['The leader does not know its timeline.', 'Run `aeron effects <members> resume`.'],
   EFFECT_RUNNING: [
     'An effect cannot be retried or abandoned during an attempt.',
     'Wait until the attempt has ended. `aeron effects <members> pause` prevents the next one.',
@@ -550,10 +547,6 @@ export const ERROR_CODES = {
     'A simulation has found a violated invariant.',
     'Run it again with the same seed to see the events before it.',
   ],
-  KEYS_UNAVAILABLE: [
-    'A call has an idempotency key, and the log of the cluster still has a format without keys. The call was not applied.',
-    'Update aeron-ts on all members. The log gets the new format an hour after they have applied the next command without a key.',
-  ],
   LEADER_CHANGED: [
     'Another leader was elected before the cluster has answered an administrative request.',
     'Repeat the request. The former leader may already have executed it.',
@@ -688,7 +681,7 @@ export const ERROR_CODES = {
     'Use the version that wrote it.',
   ],
   NOT_ACTIVE_YET: [
-    'The active version of the service does not have this command or query, and a later one is expected; or the call uses a table in a way that needs a newer log format. The call was not applied.',
+    'The active version of the service does not have this command or query, and a later one is expected. The call was not applied.',
     'Call again when all members have the new version, and have switched to it.',
   ],
   NOT_CLAIMED: [
@@ -1076,10 +1069,6 @@ export const ERROR_CODES = {
   UPGRADE_FAILED: [
     'A service does not switch to its next version: the migration has failed, or the members have different definitions. The old version continues.',
     'Correct what the message names, and replace the members again; or go back to the old program.',
-  ],
-  USERS_UNAVAILABLE: [
-    'A call names a user, and the log of the cluster still has a format without users. The call was not applied.',
-    'Update aeron-ts on all members. The log gets the new format an hour after they have applied the next command.',
   ],
   WRONG_CLUSTER: [
     'Another cluster answers at the addresses to which a client was connected.',

@@ -5,8 +5,6 @@ import { watch } from '../../src/kit/definition/mod.ts';
 import { subscriptionName } from '../../src/kit/encoding/mod.ts';
 import { defineService, topic } from '../../src/kit/mod.ts';
 import { simulate } from '../../src/kit/testing/mod.ts';
-import { EarlierService } from '../kit/host/earlier-service.ts';
-import { SimulatedService } from '../kit/simulated-service.ts';
 import { UpgradedCluster } from '../kit/upgrade/upgraded-cluster.ts';
 import { issue, MEMBER } from './keys.ts';
 import { SecuredCluster } from './secured-cluster.ts';
@@ -95,13 +93,6 @@ describe('end users in a secured cluster', () => {
 });
 
 describe('end users', () => {
-  it('are refused, not ignored, while the log has an earlier format', async () => {
-    const service = new SimulatedService(wallets, { seed: 2, memberCount: 1, Host: EarlierService });
-    const client = await service.connect<typeof wallets>();
-    await assert.rejects(service.settled(client.settle(undefined, ADA)), { code: 'USERS_UNAVAILABLE' });
-    await assert.rejects(service.settled(client.settle(undefined, VISITOR)), { code: 'FORBIDDEN_CALL' });
-  });
-
   it('get the rules of a new version on their open subscriptions', async () => {
     const first = defineService({
       name: 'mail',

@@ -40,7 +40,7 @@ export async function* csvRows(
         index.check(record);
       }
       if (resembles(record, header)) {
-        if (!mayBeExport && table.checks?.refusesUnclear) {
+        if (!mayBeExport) {
           const advice = 'split the file there, or quote its cells if it is a row';
           throw new LineError(line, `it has the names of the header, in another spelling or order; ${advice}`);
         }

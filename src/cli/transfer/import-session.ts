@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { printable } from '../../agrona/internal.ts';
 import { CallError, Rejection } from '../../kit/definition/mod.ts';
 import { show } from '../../kit/encoding/mod.ts';
@@ -15,8 +14,6 @@ const MAX_BATCH_ROWS = 200;
 const MAX_BATCH_LENGTH = 32 * 1024;
 /** Failures that a single row can cause. A rejection that is too long becomes a failure with its code. */
 const ROW_FAILURES = /^(MESSAGE_TOO_LONG|HANDLER_FAILED|NOT_PLAIN_DATA|INVALID_CELL|DRY_RUN)$/;
-const FORMAT_POLLS = 150;
-const POLL_MS = 100;
 
 export interface ImportOptions extends ConversionOptions {
   readonly table: string;
@@ -25,8 +22,6 @@ export interface ImportOptions extends ConversionOptions {
   readonly read: (activity: () => string) => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   readonly send: (request: ImportRequest) => Promise<unknown>;
   readonly note: (sentence: string) => void;
-  /** Waits between two requests for the newest log format. */
-  readonly pause?: () => Promise<void>;
 }
 
 /** What to do with the batches of a file. */
@@ -71,7 +66,7 @@ export class ImportSession {
     if (problem !== undefined) {
       throw new UsageError(printable(problem));
     }
-    const { topics } = session.status.checks!;
+    const { topics } = session.status.checks;
     if (topics.length > 0) {
       session.#tell([
         `No handler runs, so these rows are not published on the topics ${topics.join(', ')}. A projection gets them only from a tableTopic.`,
@@ -246,31 +241,8 @@ function refusalIn(error: Rejection | CallError): RowRefusal | undefined {
   return Rejection.is(error) && error.code === 'INVALID_CELL' ? (error.details as RowRefusal) : undefined;
 }
 
-/** Format 6 would store a changed value without a word, so no row is sent before the cluster has left it. */
-async function statusOf({
-  table,
-  send,
-  note,
-  pause = () => setTimeout(POLL_MS),
-}: ImportOptions): Promise<ImportStatus> {
-  for (let poll = 0; poll < FORMAT_POLLS; poll++) {
-    const request = poll === 0 ? { table } : { table, enable: true };
-    const status = (await send(request).catch((error) => Promise.reject(explained(error, table)))) as ImportStatus;
-    if (status.checks !== undefined) {
-      return status;
-    }
-    if (poll === 0) {
-      note(
-        'Asking the cluster to adopt the newest log format, which checks imports. After that, aeron-ts cannot be downgraded.',
-      );
-    } else {
-      await pause();
-    }
-  }
-  throw new UsageError(
-    'nothing was imported, because a member is stopped or runs an earlier aeron-ts, which could lose values of an import. ' +
-      'Start all members with this aeron-ts, and run this again',
-  );
+async function statusOf({ table, send }: ImportOptions): Promise<ImportStatus> {
+  return (await send({ table }).catch((error) => Promise.reject(explained(error, table)))) as ImportStatus;
 }
 
 /** Rewords the errors that are about the whole import. */
@@ -284,8 +256,6 @@ function explained(error: unknown, table: string): unknown {
       return new UsageError(
         "needs a secured cluster and an operator's key, as in --credentials credentials/operator.key",
       );
-    case 'UNKNOWN_CALL':
-      return new UsageError('the cluster has no tables, because its log format is older than 6; upgrade all members');
     default:
       return error;
   }

@@ -4,19 +4,20 @@ import { Members } from './members.ts';
 
 /**
  * The content of the file `member-count`, which describes the data in the same directory: '3' is a cluster of three
- * members with a log of format 1, '3.2' one of format 2. Releases that support only format 1 reject '3.2' as an invalid
- * number of members, instead of misinterpreting the data.
+ * members, and '3.9' one whose kit log has format 9. The earliest versions of aeron-ts reject that as an invalid number of
+ * members, instead of misinterpreting the data.
  */
 export interface MemberCount {
   readonly members: number;
-  readonly format: number;
+  /** Missing until the kit has chosen one. */
+  readonly format?: number | undefined;
 }
 
 export const memberCountFile = (directory: string) => `${directory}/member-count`;
 
 /** Returns undefined if the file is missing or invalid. Once the members have changed, their number is that of the log. */
 export function readMemberCount(directory: string, { files }: Platform): MemberCount | undefined {
-  const [members = 0, format = 1] =
+  const [members = 0, format] =
     new MemberDirectory(files, directory).read('member-count')?.split('.').map(Number) ?? [];
   return members > 0 ? { members: changedMemberCount(directory, { files }) ?? members, format } : undefined;
 }
@@ -32,5 +33,8 @@ export function changedMemberCount(
 
 /** Writes the file durably, so that it cannot be lost in a power failure while the data remains. */
 export function writeMemberCount(directory: string, { members, format }: MemberCount, { files }: Platform): void {
-  new MemberDirectory(files, directory).replace('member-count', `${members}${format === 1 ? '' : `.${format}`}\n`);
+  new MemberDirectory(files, directory).replace(
+    'member-count',
+    `${members}${format === undefined ? '' : `.${format}`}\n`,
+  );
 }

@@ -35,20 +35,6 @@ export function tracing(
   return (error) => rejectWithCaller(error, resolve, reject);
 }
 
-/** Explains the failure with which a log of an older format answers a call with a key or a user. */
-export function explainingFormat(reject: (error: unknown) => void, hasUser: boolean): (error: unknown) => void {
-  return (error) =>
-    reject(
-      error instanceof CallError && error.code === 'MALFORMED_MESSAGE'
-        ? new CallError(
-            hasUser ? 'USERS_UNAVAILABLE' : 'KEYS_UNAVAILABLE',
-            `the cluster does not take ${hasUser ? 'users' : 'idempotency keys'} yet; it does an hour after aeron-ts was updated on its last member`,
-            { outcome: 'not applied', cause: error },
-          )
-        : error,
-    );
-}
-
 export function closedError(wasSent: boolean, cause?: unknown): CallError {
   const why = cause === undefined ? '' : `: ${(cause as Error).message}`;
   const outcome = wasSent ? 'unknown' : 'not applied';

@@ -1,5 +1,5 @@
 import { CallError, Rejection } from '../definition/mod.ts';
-import { type CallBatch, type CallRemark, encodeCall, IN_PIECES, OutcomeCode, remarkIn } from '../encoding/mod.ts';
+import { type CallBatch, type CallRemark, IN_PIECES, OutcomeCode, remarkIn } from '../encoding/mod.ts';
 import { CallQueue } from './call-queue.ts';
 import { type OrderedCall, QueryOrder } from './query-order.ts';
 
@@ -55,12 +55,6 @@ export interface CallGate {
 }
 
 /**
- * Replaces a call that the cluster has refused. The service applies calls without gaps, so the sequence number must
- * still be sent; the service responds that the command is unknown.
- */
-const REFUSED: Call = { bytes: encodeCall('', null), resolve: () => {}, reject: () => {} };
-
-/**
  * After this many consecutive messages that do not match the calls of this client, it assumes that the
  * service has lost its state.
  */
@@ -91,8 +85,6 @@ const TOO_LATE: Outcome = [
  * and the service detects gaps by that.
  */
 export class Calls {
-  /** Whether the service accepts reads. */
-  usesReads = false;
   readonly order: QueryOrder<Call> = new QueryOrder((call) => this.#enqueue(call));
   readonly #maxInFlight: number;
   /** Calls that have no sequence number yet, in the order in which they were made. */
@@ -152,7 +144,7 @@ export class Calls {
 
   /** Whether any calls are in flight. */
   get hasOpen(): boolean {
-    return this.#answeredCount + 1 < this.#next && this.#allOpen().some(([, call]) => call !== REFUSED);
+    return this.#answeredCount + 1 < this.#next && this.#allOpen().length > 0;
   }
 
   /** The number of calls that wait for their turn to be sent. */
@@ -199,8 +191,14 @@ export class Calls {
       this.#repeated.delete(sequence);
       const query = this.#overtaken.get(sequence);
       if (query !== undefined) {
-        const batch = { clientId, firstSequence: sequence, acknowledged: this.#acknowledged, calls: [query.bytes] };
-        return this.usesReads ? { ...batch, isRead: true, after: 0 } : batch;
+        return {
+          clientId,
+          firstSequence: sequence,
+          acknowledged: this.#acknowledged,
+          calls: [query.bytes],
+          isRead: true,
+          after: 0,
+        };
       }
     }
     while (this.#cursor < this.#next && this.#openAt(this.#cursor) === undefined) {
@@ -213,7 +211,7 @@ export class Calls {
     let takesOnlyQueries = this.#hasRefusedQueries;
     const isResent = firstSequence < this.#next;
     const after = this.#loggedBefore(firstSequence);
-    let isRead = isResent ? this.#isRead(firstSequence) : this.usesReads;
+    let isRead = !isResent || this.#isRead(firstSequence);
     const maxCount = gate?.maxBatchCount ?? Infinity;
     while (calls.length < maxCount) {
       const call = this.#cursor < this.#next ? this.#openAt(this.#cursor) : this.#nextWaiting(gate);
@@ -221,7 +219,7 @@ export class Calls {
         break;
       }
       if (this.#cursor >= this.#next) {
-        const needsRead = this.usesReads && call.isQuery === true && call.isShared === true;
+        const needsRead = call.isQuery === true && call.isShared === true;
         if (isRead ? isResent || (takesOnlyQueries && numbered > 0 && !call.isQuery) : needsRead) {
           break;
         }
@@ -350,20 +348,11 @@ export class Calls {
    * @param refusedFrom the first call of the refused message; Infinity if it contained none
    */
   onRefused(refusedFrom: number, error: CallError): void {
-    if (this.usesReads && refusedFrom !== Infinity) {
+    if (refusedFrom !== Infinity) {
       this.#refuseCommands(refusedFrom, error);
       return;
     }
-    const refused = [...this.#waiting.takeAll(), ...this.order.takeHeld()];
-    // A refusal of a message from before the last rewind does not apply to what was sent since.
-    const first = refusedFrom >= this.#doubtfulBefore ? refusedFrom : Infinity;
-    for (const [sequence, call] of this.#allOpen()) {
-      if (sequence >= first && call !== REFUSED) {
-        this.#open[sequence % this.#maxInFlight] = REFUSED;
-        refused.push(call);
-      }
-    }
-    for (const call of refused) {
+    for (const call of [...this.#waiting.takeAll(), ...this.order.takeHeld()]) {
       call.reject(error);
     }
   }
@@ -458,7 +447,10 @@ export class Calls {
       this.#doubtfulBefore = this.#next;
       for (let sequence = first; sequence < this.#next; sequence++) {
         this.#after[sequence % this.#maxInFlight] = this.#lastLogged;
-        calls.push(this.#withdraw(sequence) ?? REFUSED);
+        const call = this.#withdraw(sequence);
+        if (call !== undefined) {
+          calls.push(call);
+        }
       }
     }
     this.#acknowledge();
@@ -587,11 +579,7 @@ export class Calls {
     }
     this.#overtaken.clear();
     this.#open.fill(undefined);
-    // The placeholder is shared, so it cannot be linked into a queue.
-    this.#waiting.pushAll([
-      ...again.map((call) => (call === REFUSED ? { ...call } : call)),
-      ...this.#waiting.takeAll(),
-    ]);
+    this.#waiting.pushAll([...again, ...this.#waiting.takeAll()]);
     this.#clientId = undefined;
     this.#acknowledged = 0;
     this.#next = 1;

@@ -29,8 +29,6 @@ export class ClusterWatches implements QuerySource {
   readonly #platform: Platform;
   readonly #connection: Connection;
   readonly #ended: number[] = [];
-  /** Whether the cluster keeps watches. Earlier releases would report an `Unwatch` as malformed. */
-  #isTracking = false;
   #lastNumber = 0;
   #heardNs = 0;
 
@@ -51,7 +49,6 @@ export class ClusterWatches implements QuerySource {
       isQuery: true,
       isRaw: true,
       resolve: (outcome: Outcome) => {
-        this.#isTracking ||= outcome.length > 2 || outcome[0] === WATCH_LATER;
         // The query may belong to the next version.
         const isEarly = awaitedVersion !== undefined && outcome[0] === OutcomeCode.FAILURE && !queries.includes(name);
         answer(isEarly ? [WATCH_LATER, WATCH_REFRESH_MS] : outcome);
@@ -62,10 +59,8 @@ export class ClusterWatches implements QuerySource {
   }
 
   unwatch(id: number): void {
-    if (this.#isTracking) {
-      this.#ended.push(id);
-      this.#connection.send();
-    }
+    this.#ended.push(id);
+    this.#connection.send();
   }
 
   after(delayMs: number, action: () => void): ScheduledCall {

@@ -8,7 +8,6 @@ import {
   type Claims,
   EFFECTS,
   type EffectRequest,
-  NO_EFFECTS_YET,
   type OperatorRequest,
 } from '../encoding/mod.ts';
 import { type AttemptDetails, attemptEffect, effectNames, isInstance } from './effect-attempt.ts';
@@ -21,7 +20,7 @@ const DRAIN_MS = 3000;
 const LAST_REPORT_MS = 1000;
 const WARNING_INTERVAL_NS = 60 * SECOND_NS;
 
-/** Makes a request that depends on the timeline. @throws CallError; AeronError EFFECTS_UNAVAILABLE */
+/** Makes a request that depends on the timeline. @throws CallError */
 export async function requestEffects(
   caller: ServiceCaller,
   request: OperatorRequest | { readonly action: 'claim'; readonly names: readonly string[] },
@@ -29,11 +28,7 @@ export async function requestEffects(
   onRemark?: (remark: CallRemark) => void,
 ): Promise<unknown> {
   const seen = { clientId: caller.clientId, identity: caller.latestFacts?.identity };
-  try {
-    return await caller.call(EFFECTS, { ...request, seen } satisfies EffectRequest, { signal, onRemark });
-  } catch (error) {
-    throw AeronError.hasCode(error, 'UNKNOWN_CALL') ? new AeronError('EFFECTS_UNAVAILABLE', NO_EFFECTS_YET) : error;
-  }
+  return await caller.call(EFFECTS, { ...request, seen } satisfies EffectRequest, { signal, onRemark });
 }
 
 /** Claims effects, runs their functions and reports how they end. Attempts, backoff and concurrency are up to the service. */

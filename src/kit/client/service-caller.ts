@@ -26,15 +26,7 @@ import {
   withTrace,
 } from '../encoding/mod.ts';
 import { type CallSpan, isTracing, type Span, startCallSpan } from '../tracing/mod.ts';
-import {
-  cancelled,
-  closedError,
-  explainingFormat,
-  overdueError,
-  overloaded,
-  timedOut,
-  tracing,
-} from './call-errors.ts';
+import { cancelled, closedError, overdueError, overloaded, timedOut, tracing } from './call-errors.ts';
 import { CallFlow } from './call-flow.ts';
 import { type Call, Calls, type Outcome, type Patience } from './calls.ts';
 import { ClusterWatches } from './cluster-watches.ts';
@@ -181,8 +173,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   /**
    * Whether `names` has all commands and queries of the current leader. It is false until the leader has sent them, and
-   * stays false if the leader runs an older version of this package. It is false as well while a later version of the service
-   * is expected.
+   * while a later version of the service is expected.
    */
   get areNamesComplete(): boolean {
     return this.#areNamesComplete && this.#awaitedVersion === undefined;
@@ -262,7 +253,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
         orderAs,
         options,
         span?.resolving(resolve) ?? resolve,
-        key === undefined && !user ? fail : explainingFormat(fail, Boolean(user)),
+        fail,
       );
       call.patience = patience;
       call.onRemark = span?.onRemark ?? options?.onRemark;
@@ -570,8 +561,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
       this.#flow.onInterruption(this.#nowNs);
       this.#sessions.announce(upgrade.reason);
     }
-    this.#maxMessageLength = Math.min(this.#options.maxMessageLength, facts.maxMessageLength ?? Infinity);
-    this.#calls.usesReads = facts.acceptsReads === true;
+    this.#maxMessageLength = Math.min(this.#options.maxMessageLength, facts.maxMessageLength);
     this.#calls.order.mayOvertake = facts.stampsQueries === true;
     this.#commands = facts.commands;
     this.#queries = facts.queries;

@@ -12,8 +12,6 @@ const NAMES_OF_CLIENT = new Set(['follow', 'on', 'close', 'closed', 'then', 'toJ
 
 const HANDLER_FIELDS = { access: true, when: true, input: true, output: true, rejections: true, handle: true };
 const TOPIC_FIELDS = { access: true, when: true, history: true };
-/** See `encoding/log-rules.ts`. */
-const STRICTNESS: readonly number[] = [4, 5, 6, 7, 8];
 
 /** @throws AeronError INVALID_DEFINITION */
 export function checkDefinition(service: AnyService): void {
@@ -69,10 +67,6 @@ export function checkDefinition(service: AnyService): void {
   check(
     service.stateSchema === undefined || typeof service.stateSchema?.['~standard']?.validate === 'function',
     `stateSchema of ${who} is not a validator; use one that implements Standard Schema, such as zod's`,
-  );
-  check(
-    service.strictness === undefined || STRICTNESS.includes(service.strictness),
-    `strictness of ${who} is ${show(service.strictness)}; use a number from ${STRICTNESS[0]} to ${STRICTNESS.at(-1)}, or omit it to keep that of the cluster`,
   );
   checkDrops(service, who);
   checkPrevious(service);

@@ -44,7 +44,6 @@ const FIELDS: Readonly<Record<keyof AnyService, true>> = {
   outcomes: true,
   migrate: true,
   drops: true,
-  strictness: true,
   previous: true,
   limits: true,
   hidden: true,
@@ -180,7 +179,9 @@ export function defineService<
     migrate: withRowSteps(definition.migrate ?? {}),
     limits: notingResultLength({ ...DEFAULT_LIMITS, ...definition.limits }, definition.limits),
   };
-  checkNames('a definition', definition, FIELDS, 'INVALID_DEFINITION');
+  // Stored code may state a `strictness`.
+  const { strictness: _, ...named }: typeof definition & { readonly strictness?: unknown } = definition;
+  checkNames('a definition', named, FIELDS, 'INVALID_DEFINITION');
   checkNames(`limits of service '${definition.name}'`, definition.limits ?? {}, DEFAULT_LIMITS, 'INVALID_DEFINITION');
   checkDefinition(service as unknown as AnyService);
   Object.assign(service, { queries: withRowsQueries(service.queries, service.topics) ?? service.queries });

@@ -41,7 +41,7 @@ export { type ContextOf, definePart, mergeParts, type ServicePart, type StateOf 
 export { maxQueryLength } from './query-length.ts';
 export { Rejection, type RejectionOf } from './rejection.ts';
 export { type RowStep, rowStepOf } from './row-steps.ts';
-export type { AnyService, Service, ServiceLimits } from './service.ts';
+export { type AnyService, type Service, type ServiceLimits, statedStrictness } from './service.ts';
 export type {
   CallOptions,
   ClientEvents,

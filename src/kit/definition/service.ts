@@ -54,11 +54,6 @@ export interface Definition<
    */
   readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
   /**
-   * Which rules of aeron-ts refuse a call, from 4 to 8. By default, a new cluster enforces all, and an upgraded one keeps its own and
-   * warns of the others. It affects results, so change it like a handler. See docs/reference/compatibility.md.
-   */
-  readonly strictness?: number | undefined;
-  /**
    * The definition of the version before. With it, the members can be replaced one by one while the service runs: they continue
    * with that version until all of them have this one, and then switch at one position of the log. See docs/reference/code-changes.md.
    */
@@ -121,8 +116,8 @@ export interface ServiceLimits {
   /** How long the outcome of a call with an idempotency key is remembered, in milliseconds of cluster time. One hour by default. */
   readonly keyTimeoutMs: number;
   /**
-   * The memory for idempotency keys, in bytes: each counts as its outcome plus 56 (about 450 for automatic keys, and before log
-   * format 5). When it is full, calls with new keys fail. 256 MiB by default.
+   * The memory for idempotency keys, in bytes: each counts as its outcome plus 56 (about 450 for automatic keys).
+   * When it is full, calls with new keys fail. 256 MiB by default.
    */
   readonly maxKeysLength: number;
   /**
@@ -161,7 +156,6 @@ export interface Service<
   readonly outcomes: Readonly<Record<string, AnyHandler>>;
   readonly migrate: { readonly [version: number]: (state: never) => unknown };
   readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
-  readonly strictness?: number | undefined;
   readonly previous?: Service | undefined;
   readonly limits: ServiceLimits;
   readonly hidden: readonly string[];
@@ -179,3 +173,8 @@ export type AnyService = Service<
   unknown,
   Readonly<Record<string, Effect>>
 >;
+
+/** The option `strictness` of stored code. Old entries are replayed with it, and the hash of a definition covers it. */
+export function statedStrictness(service: AnyService): number | undefined {
+  return (service as { readonly strictness?: number }).strictness;
+}

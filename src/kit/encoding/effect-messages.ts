@@ -5,8 +5,6 @@ export const EFFECTS = 'aeron:effects';
 /** The maximum encoded length of the input, and of the outcome, of an effect. */
 export const MAX_EFFECT_LENGTH = 64 * 1024;
 export const MAX_EFFECT_ERROR_LENGTH = 300;
-export const NO_EFFECTS_YET =
-  'effects need log format 5, which begins an hour after aeron-ts was updated on the last member';
 
 /**
  * The identity of the log, as the leader has described it to the caller. The state machine cannot read it, because it is not in
@@ -23,7 +21,7 @@ export type AttemptEnd =
   | {
       readonly error: string;
       readonly next: 'retry' | 'give up' | 'hand over';
-      /** The provider's `Retry-After`, as a delay or a time. Ignored before format 6. */
+      /** The provider's `Retry-After`, as a delay or a time. */
       readonly retryAfterMs?: number;
       readonly retryAtMs?: number;
     };

@@ -8,6 +8,8 @@
 export type LogFormat = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10;
 
 export const FIRST_FORMAT: LogFormat = 1;
+/** The newest format of the previous aeron-ts, whose members can share a cluster with these. Older ones are only replayed. */
+export const PREVIOUS_FORMAT: LogFormat = 9;
 export const NEWEST_FORMAT: LogFormat = 10;
 
 /** The format with which each rule begins. */
@@ -181,13 +183,19 @@ export function rulesOfFormat(format: LogFormat, strictness: number = format): L
 
 export const NEWEST_LOG_RULES: LogRules = rulesOfFormat(NEWEST_FORMAT);
 
-export function firstFormatWith(rule: FormatRule): LogFormat {
-  return FIRST_FORMATS[rule];
-}
-
 /** Whether this version of aeron-ts can apply a log or load a snapshot of this format. */
 export function isSupportedFormat(format: number): format is LogFormat {
   return format <= NEWEST_FORMAT;
+}
+
+/** Whether no leader has chosen a format yet. */
+export function isFirstFormat(format: number): boolean {
+  return format === FIRST_FORMAT;
+}
+
+/** Whether a log must leave this format before clients are answered. */
+export function isReplayOnly(format: number): boolean {
+  return format < PREVIOUS_FORMAT;
 }
 
 /** Whether a log with this format, or a member that supports it, has every rule. */

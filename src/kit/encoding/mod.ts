@@ -44,7 +44,6 @@ export {
   type EffectRequest,
   MAX_EFFECT_ERROR_LENGTH,
   MAX_EFFECT_LENGTH,
-  NO_EFFECTS_YET,
   type OperatorRequest,
   type PausedBy,
   type SeenLog,
@@ -71,13 +70,15 @@ export { Layout } from './layout.ts';
 export {
   FIRST_FORMAT,
   type FormatRule,
-  firstFormatWith,
   hasNewestRules,
+  isFirstFormat,
+  isReplayOnly,
   isSupportedFormat,
   type LogFormat,
   type LogRules,
   NEWEST_FORMAT,
   NEWEST_LOG_RULES,
+  PREVIOUS_FORMAT,
   rulesOfFormat,
   strictnessAfter,
 } from './log-format.ts';
@@ -86,7 +87,6 @@ export { putList } from './put-list.ts';
 export { requestsStamp, withStampRequest } from './query-stamp.ts';
 export {
   acceptingPieces,
-  acceptsPieces,
   IN_PIECES,
   type LongResult,
   MAX_PIECE_REQUESTS,

@@ -7,8 +7,7 @@
  *            ◀─ ResultPiece id, offset, bytes ─────────────────────          no bytes: the leader does not have that result
  *            ── Queries of no client [[id, RELEASE]] ──────────────▶
  *
- * The pieces form the outcome that a short result would have had. Requests change nothing and need no log format: an earlier
- * version takes them for queries of an unknown client.
+ * The pieces form the outcome that a short result would have had. Requests change nothing and need no log format.
  */
 import type { CallBatch } from './call-batch.ts';
 
@@ -34,11 +33,7 @@ export function requestsPieces({ clientId, isRead }: CallBatch): boolean {
   return clientId === NO_CLIENT && isRead === true;
 }
 
-/** Marks the egress channel of a client that fetches pieces. Every leader knows that channel, and drivers ignore the mark. */
+/** Marks the egress channel of a client that fetches pieces, which leaders of 0.7.0 look for. Drivers ignore the mark. */
 export function acceptingPieces(channel: string): string {
   return `${channel}|${PARAMETER}`;
-}
-
-export function acceptsPieces(responseChannel: string): boolean {
-  return responseChannel.split(/[?|]/).includes(PARAMETER);
 }

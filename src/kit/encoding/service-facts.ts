@@ -5,24 +5,24 @@ export interface ServiceFacts {
   readonly version: number;
   readonly commands: readonly string[];
   readonly queries: readonly string[];
-  /** The maximum length of a message in the log, in bytes. Not sent by older members. */
-  readonly maxMessageLength?: number;
-  /** Set if clients may send `Queries`. */
-  readonly acceptsReads?: boolean;
+  /** The maximum length of a message in the log, in bytes. */
+  readonly maxMessageLength: number;
+  /** Clients of 0.7.0 send no `Queries` without it. */
+  readonly acceptsReads: true;
   /** Set if the leader stamps the outcomes of queries: see `query-stamp.ts`. */
   readonly stampsQueries?: boolean;
   /** Missing unless the leader has a later version. */
   readonly upgrade?: UpgradeFacts;
   /** Describes how the members differ; missing while they agree. */
   readonly divergence?: string;
-  /** The active release. Not sent by older members. */
+  /** The active release. */
   readonly release?: {
     readonly hash: string;
     readonly rules: number;
     /** The hash of the leader's image, if that is known to have the same program. */
     readonly image?: string;
   };
-  /** Missing while the cluster has none, and not sent by older members. */
+  /** Missing while the cluster has none. */
   readonly identity?: {
     readonly clusterId: string;
     readonly timeline: string;

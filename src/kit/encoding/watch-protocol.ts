@@ -5,8 +5,6 @@
  *            ◀─ Results [code, value, refresh in ms] ──            0: the client waits for StaleWatches
  *            ◀─ StaleWatches [watch id, ...] ──────────            once, when any of that has changed
  *            ── Unwatch [watch id, ...] ───────────────▶
- *
- * Before log format 5, members ignore the watch id and answer with a pair. The client then polls.
  */
 import { encode } from './encode.ts';
 

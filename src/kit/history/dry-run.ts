@@ -2,7 +2,7 @@ import { didYouMean, printable } from '../../agrona/internal.ts';
 import { guarded, localTimeZone } from '../../platform/guard/mod.ts';
 import { AeronError, type LogLine } from '../../platform/mod.ts';
 import { type Report, runWithin } from '../../threads/mod.ts';
-import { decode, hasNewestRules, NEWEST_FORMAT } from '../encoding/mod.ts';
+import { decode, isFirstFormat, NEWEST_FORMAT } from '../encoding/mod.ts';
 import { type Answers, type CallObserver, isResult, type ServiceCore, type Timer } from '../host/mod.ts';
 import { type CallNotes, NO_VALUE } from '../state/mod.ts';
 import { type Key, storeOf } from '../table/mod.ts';
@@ -71,7 +71,7 @@ export function applyToCopy(log: MemberLog, code: Code, options: DryRunOptions, 
       `the cluster runs version ${version}, and ${code.module} has version ${code.service.version}; give the module of version ${version} with --service`,
     );
   }
-  if (upgrade.isNew && !hasNewestRules(upgrade.core.format)) {
+  if (upgrade.isNew && isFirstFormat(upgrade.core.format)) {
     // The leader does this when its first client connects.
     upgrade.core.useFormat(NEWEST_FORMAT, localTimeZone());
   }

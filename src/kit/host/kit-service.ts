@@ -13,7 +13,7 @@ import {
 } from '../../cluster/service/mod.ts';
 import { guarded, inTimeZone, unguarded } from '../../platform/guard/mod.ts';
 import type { AnyService } from '../definition/mod.ts';
-import { encode, type LogFormat, requestsPieces, roughLength } from '../encoding/mod.ts';
+import { encode, FIRST_FORMAT, type LogFormat, NEWEST_FORMAT, requestsPieces, roughLength } from '../encoding/mod.ts';
 import { borrowPages, PageSlabs } from '../table/mod.ts';
 import { checkedState } from './captured-state.ts';
 import { CHECK_TIMER_ID, setTimer, TIMER_ID, timerIdOf, unitsPerMs } from './cluster-timers.ts';
@@ -206,7 +206,7 @@ export class KitService implements ClusteredService {
       if (this.#checks.watch?.isStopAnnouncement(message)) {
         this.#stop?.onAnnouncement(message.memberId, entry.nowMs);
       } else if (this.#checks.hear(message, session === undefined)) {
-        this.#coordinator.chooseVersion(message, entry, this.#checks.watch);
+        this.#coordinator.chooseVersion(message, entry);
       }
     } else if (session !== undefined) {
       this.#onClientMessage(message, session, entry, length);
@@ -375,7 +375,7 @@ export class KitService implements ClusteredService {
     this.#leader.egress.hasPlainCursors = this.#options.hasPlainCursors === true;
     this.#leader.egress.describeRelease = () =>
       unguarded(() => code.source?.describe?.(this.core.releases.table, code.directory));
-    this.#coordinator = new Coordinator(parts, this.#leader);
+    this.#coordinator = new Coordinator(parts, this.#leader, () => this.#checks.watch?.knownFormat ?? NEWEST_FORMAT);
     this.#checks = new Checks(parts, this.#options, () => {
       this.#snapshots.isDue = true;
     });
@@ -408,10 +408,12 @@ export class KitService implements ClusteredService {
       case 'openClient': {
         this.upgrade.follow();
         const clientId = this.core.openClient(session, entry);
-        this.#coordinator.chooseFormat(entry, this.#checks.watch);
-        this.#coordinator.format.whenChosen(this.format, () =>
-          this.#describe(clientId, session, message.correlationId),
-        );
+        this.#coordinator.chooseFormat(entry);
+        if (entry.isLeader) {
+          this.#coordinator.format.whenChosen(this.format, () =>
+            this.#describe(clientId, session, message.correlationId),
+          );
+        }
         break;
       }
       case 'follow':
@@ -497,7 +499,7 @@ export class KitService implements ClusteredService {
   #conclude(entry: LogEntry): void {
     this.#statistics?.clients.endCalls();
     this.#checks.afterEntry(entry);
-    this.#coordinator.chooseFormat(entry, this.#checks.watch);
+    this.#coordinator.chooseFormat(entry);
     this.#leader.afterEntry(entry);
     this.#coordinator.advance(entry);
     const { nextDeadlineMs = Infinity } = this.core.timers;
@@ -531,7 +533,7 @@ export class KitService implements ClusteredService {
     const { platform } = this.#cluster.aeron.context;
     unguarded(() => {
       const noted = this.#role.name === 'viewer' ? undefined : readMemberCount(this.#directory, platform);
-      if (noted !== undefined && noted.format < this.format) {
+      if (noted !== undefined && (noted.format ?? FIRST_FORMAT) < this.format) {
         writeMemberCount(this.#directory, { ...noted, format: this.format }, platform);
       }
     });

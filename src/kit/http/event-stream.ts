@@ -1,4 +1,3 @@
-import { parseCursor } from '../definition/mod.ts';
 import { type GatewayFrame, HEARTBEAT_MS } from '../wire/mod.ts';
 import { JSON_WRITERS, type ReplyForm } from './plain-json.ts';
 import { COMMON_HEADERS } from './responses.ts';
@@ -25,16 +24,7 @@ type Producer = (write: (text: string) => void, ready: () => Promise<void>) => P
 export function topicEvent({ type, cursor, value }: GatewayFrame, form: ReplyForm): string {
   // `EventSource` uses the name 'error' for lost connections.
   const name = type === 'message' ? '' : `event: ${type === 'error' ? 'failure' : type}\n`;
-  return `${name}${cursor === undefined ? '' : idLines(cursor)}data: ${JSON_WRITERS[form](value)}\n\n`;
-}
-
-/**
- * By the standard, the last id of an event counts, and the space after the colon is optional. The `httpClient` of earlier releases
- * needs a number, and sees only the line with the space.
- */
-function idLines(cursor: string): string {
-  const { number, timeline } = parseCursor(cursor)!;
-  return timeline === undefined ? `id: ${number}\n` : `id: ${number}\nid:${cursor}\n`;
+  return `${name}${cursor === undefined ? '' : `id: ${cursor}\n`}data: ${JSON_WRITERS[form](value)}\n\n`;
 }
 
 /**

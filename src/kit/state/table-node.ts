@@ -1,5 +1,5 @@
 import { AeronError } from '../../platform/mod.ts';
-import { type FormatRule, firstFormatWith, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
+import { type FormatRule, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
 import { type Change, type Span, type TableAccess, TableStore, TableView, type Version } from '../table/mod.ts';
 import { TrackedNode } from './transaction.ts';
 
@@ -107,7 +107,7 @@ class CallAccess implements TableAccess {
     if (rule !== undefined && !transaction.rules[rule]) {
       throw new AeronError(
         'NOT_ACTIVE_YET',
-        `this use of ${this.node.path()} needs log format ${firstFormatWith(rule)}, which begins with a deploy, or an hour after aeron-ts was updated on the last member`,
+        `this use of ${this.node.path()} is not possible in log format ${transaction.rules.format}`,
       );
     }
   }

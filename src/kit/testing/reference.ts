@@ -2,7 +2,7 @@ import { messageOf } from '../../agrona/internal.ts';
 import { unguarded } from '../../platform/guard/mod.ts';
 import { InvariantError } from '../../simulation/internal.ts';
 import { type AnyHandler, type AnyService, accessOf, type Context } from '../definition/mod.ts';
-import { type CallBatch, decode, encode, type LogFormat } from '../encoding/mod.ts';
+import { type CallBatch, decode, encode, FIRST_FORMAT, type LogFormat } from '../encoding/mod.ts';
 import {
   type ClientMessage,
   type CopyQuestion,
@@ -85,7 +85,7 @@ export class Reference {
       this.#report,
     );
     this.#switch = new Switch(this.#next ?? service, this.#report, { code });
-    this.#switch.use(new ServiceCore(service, service.state(), this.#report, 1));
+    this.#switch.use(new ServiceCore(service, service.state(), this.#report, FIRST_FORMAT));
     this.#note(0);
   }
 

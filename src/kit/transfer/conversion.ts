@@ -87,7 +87,7 @@ export class Conversion {
       nullMarker,
       nullWords,
       isTyped: table.hasValidator,
-      hidden: table.checks!.hidden,
+      hidden: table.checks.hidden,
     };
   }
 
@@ -211,17 +211,13 @@ export class Conversion {
   }
 
   hides(path: Path): boolean {
-    return [this.#tableName, ...path].some((step) => this.#table.checks!.hidden.includes(step));
+    return [this.#tableName, ...path].some((step) => this.#table.checks.hidden.includes(step));
   }
 
   async #settleNull(check: RowCheck): Promise<string | undefined> {
     const { nullMarker, dialect } = this.#options;
     if (nullMarker === undefined) {
-      const decision = await this.#nullMarker.decide(
-        this.#conventions,
-        this.#table.checks?.refusesUnclear === true,
-        (...trial) => this.#verdictOn(check, ...trial),
-      );
+      const decision = await this.#nullMarker.decide(this.#conventions, (...trial) => this.#verdictOn(check, ...trial));
       if (typeof decision === 'string') {
         return decision;
       }
@@ -326,7 +322,7 @@ export class Conversion {
     if ('text' in cell && cell.text === '') {
       return `${subject} ${cell.isQuoted ? 'has empty text' : 'is empty'}`;
     }
-    const hasHidden = this.#table.checks!.hidden.some(
+    const hasHidden = this.#table.checks.hidden.some(
       (hidden) => typeof value === 'string' && value.includes(`"${hidden}`),
     );
     const isShown = !this.hides(path) && !hasHidden && (value === null || typeof value !== 'object');

@@ -7,7 +7,7 @@ export const UNNAMED = 'unnamed';
 
 /** Returns the names of the fields that a table is known to have. */
 export function fieldsIn({ fields, checks }: ImportStatus, path: Path = []): string[] {
-  const declared = checks?.outline.filter((object) => matches(object.path, path)).flatMap((each) => each.fields) ?? [];
+  const declared = checks.outline.filter((object) => matches(object.path, path)).flatMap((each) => each.fields);
   return [...new Set([...(path.length === 0 ? fields : []), ...declared])];
 }
 
@@ -38,7 +38,7 @@ export function adviceForName(table: ImportStatus, path: Path): string {
  * fields, as ArkType does, accepts such a slip.
  */
 export function strayFieldIn(table: ImportStatus, row: OpenRow): { path: Path; missing: string } | undefined {
-  for (const { path, defaults } of table.checks?.outline ?? []) {
+  for (const { path, defaults } of table.checks.outline) {
     for (const [at, object] of defaults.length > 0 ? objectsAt(row, path, []) : []) {
       const missing = defaults.find((field) => !Object.hasOwn(object, field));
       const known = missing === undefined ? undefined : fieldsIn(table, at);

@@ -49,8 +49,8 @@ export class NullMarker<Row> {
     }
   }
 
-  /** Returns what the operator has to decide, if the file does not. Unless `mayRefuse`, the word is text with a note. */
-  async decide({ dialect, quotesAll }: Conventions, mayRefuse: boolean, trial: Trial<Row>): Promise<Decision | string> {
+  /** Returns what the operator has to decide, if the file does not. */
+  async decide({ dialect, quotesAll }: Conventions, trial: Trial<Row>): Promise<Decision | string> {
     // Except in a dump, `null` is null before it is text anyway. An export may have it as both.
     const sightings = [...this.#sightings.values()].filter(({ word }) => word !== 'null' || dialect === 'database');
     const words: string[] = [];
@@ -69,13 +69,7 @@ export class NullMarker<Row> {
     // Without a dialect, a column objects to \N by itself.
     const open = doubts.filter(({ word }) => !words.includes(word) && (word !== '\\N' || dialect !== undefined));
     const blanks = sightings.filter(({ word }) => word === '');
-    if (
-      mayRefuse &&
-      open.length > 0 &&
-      words.length === 0 &&
-      dialect === undefined &&
-      !(await hasNull(blanks, trial))
-    ) {
+    if (open.length > 0 && words.length === 0 && dialect === undefined && !(await hasNull(blanks, trial))) {
       const { line, column, word } = open[0]!;
       return (
         `line ${line}: column '${column}' has ${word}, and the file does not show whether that is a missing value or text; ` +

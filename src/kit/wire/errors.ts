@@ -5,14 +5,7 @@ const TRANSIENT_CODES = ['CALL_TIMEOUT', 'CANCELLED', 'CLOSED', 'CLUSTER_UNAVAIL
 /** Errors after which the same request may succeed later: HTTP status 503. */
 export const UNAVAILABLE_CODES: readonly string[] = [
   ...TRANSIENT_CODES,
-  ...[
-    'KEYS_UNAVAILABLE',
-    'USERS_UNAVAILABLE',
-    'EFFECTS_UNAVAILABLE',
-    'NOT_ACTIVE_YET',
-    'WRONG_CLUSTER',
-    'WRONG_SERVICE',
-  ],
+  ...['EFFECTS_UNAVAILABLE', 'NOT_ACTIVE_YET', 'WRONG_CLUSTER', 'WRONG_SERVICE'],
   ...['MEMORY_FULL', 'OUTBOX_FULL', 'OVERLOADED', 'STORAGE_SPACE', 'TOO_MANY_KEYS'],
 ];
 

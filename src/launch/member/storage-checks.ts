@@ -18,7 +18,7 @@ export function checkMemberCount(files: MemberDirectory, memberCount: number, pl
   const before = readMemberCount(directory, platform);
   if (readRepairNote(files) === 'emptied') {
     // The file describes the log that was set aside.
-    writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
+    writeMemberCount(directory, { members: memberCount }, platform);
   } else if (before === undefined) {
     if (platform.files.exists(`${directory}/archive/archive.catalog`)) {
       const file = memberCountFile(directory);
@@ -30,7 +30,7 @@ export function checkMemberCount(files: MemberDirectory, memberCount: number, pl
           (files.has('service.json') ? '' : ofJava),
       );
     }
-    writeMemberCount(directory, { members: memberCount, format: 1 }, platform);
+    writeMemberCount(directory, { members: memberCount }, platform);
   } else if (before.members !== memberCount && changedMemberCount(directory, platform, clusterDir) === undefined) {
     throw new AeronError(
       'CONFIGURATION',

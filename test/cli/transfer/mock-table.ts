@@ -23,14 +23,7 @@ const Order = z.object({
 });
 
 /** A mock cluster with the table 'rows'. */
-export function mockTable(
-  schema: object = Order,
-  limits = {},
-  hidden: string[] = [],
-  topics = {},
-  strictness?: number,
-  indexes = {},
-) {
+export function mockTable(schema: object = Order, limits = {}, hidden: string[] = [], topics = {}, indexes = {}) {
   const rows = table(schema as (row: Row) => Row, { key: 'id', indexes });
   const mock = mockCluster(
     defineService({
@@ -38,7 +31,6 @@ export function mockTable(
       limits,
       hidden,
       topics,
-      strictness,
       state: () => ({ rows }),
       commands: {
         add: (state, row: Row) => void state.rows.insert(row),

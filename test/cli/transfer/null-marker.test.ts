@@ -61,13 +61,6 @@ describe('The null marker of a file', () => {
     assert.deepEqual(await imported(text, csvOf(['NA', 'NULL', 'DE']), { nullMarker: 'NULL,NA' }), [null, null, 'DE']);
   });
 
-  it('is text with a note there, in a cluster with an earlier strictness', async () => {
-    const { load, rows, notes } = mockTable(z.object({ id: z.string(), b: text }), {}, [], {}, 7);
-    await load('id,b\n1,NA\n');
-    assert.deepEqual(rows(), [{ id: '1', b: 'NA' }]);
-    assert.match(notes.join(), /word NA, which is read as text.*--replace and --null NA/);
-  });
-
   it('is not a word in quotes, or one in a field that needs a value', async () => {
     assert.deepEqual(await imported(text, csvOf(['"NULL"', '"NA"', '"null"'])), ['NULL', 'NA', 'null']);
     const { load, rows } = mockTable(z.object({ id: z.string(), b: z.string().default('DE'), c: z.date() }));

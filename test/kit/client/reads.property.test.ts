@@ -92,7 +92,6 @@ function run(steps: readonly Step[], leader?: Leader) {
       actions.answer();
     }
   };
-  calls.usesReads = true;
   calls.order.mayOvertake = leader !== 'earlier';
   calls.onOpened(core.openClient(SENDER, ENTRY));
   for (const step of steps) {

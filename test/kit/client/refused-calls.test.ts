@@ -34,7 +34,7 @@ describe('A service client whose cluster has no disk space', () => {
     add('d');
     calls.onRefused(refusedFrom, FULL);
     calls.onResults(CLIENT_ID, 1, [[0]]);
-    assert.deepEqual(outcomes, ['d refused', 'b refused', 'c refused', 'a applied']);
+    assert.deepEqual(outcomes, ['b refused', 'c refused', 'd refused', 'a applied']);
     assert.equal(calls.hasOpen, false);
   });
 
@@ -45,12 +45,11 @@ describe('A service client whose cluster has no disk space', () => {
     assert.equal(send('c'), 3);
     calls.onResumeFrom(CLIENT_ID, 1);
     const again = calls.take(ANY_LENGTH)!;
-    assert.equal(again.firstSequence, 1);
-    assert.equal(new TextDecoder().decode(again.calls[2]), 'c');
-    assert.notEqual(new TextDecoder().decode(again.calls[0]), 'a');
+    assert.deepEqual([again.firstSequence, again.after, again.calls.length], [3, 0, 1]);
+    assert.equal(new TextDecoder().decode(again.calls[0]), 'c');
     send('d');
     calls.onRefused(refusedFrom, FULL);
-    calls.onResults(CLIENT_ID, 1, [[2], [2], [0], [0]]);
+    calls.onResults(CLIENT_ID, 3, [[0], [0]]);
     assert.deepEqual(outcomes, ['a refused', 'b refused', 'c applied', 'd applied']);
   });
 

@@ -633,17 +633,12 @@ describe('a client that expects the next version', () => {
 });
 
 describe('the messages of a client', () => {
-  it('have an idempotency key only for a command, and a refusal of the key is explained', async () => {
+  it('have an idempotency key only for a command', async () => {
     const stage = await Stage.opened();
     const sent: unknown[] = [];
     stage.session.send = (bytes) => sent.push(...(decodeMessage(sbeBuffer(bytes), 0, bytes.length) as CallBatch).calls);
-    assert.deepEqual(await failing(stage, 1, 'MALFORMED_MESSAGE', 'add', 'k'), [
-      'KEYS_UNAVAILABLE',
-      'not applied',
-      'MALFORMED_MESSAGE',
-    ]);
-    assert.equal((await failing(stage, 2, 'MALFORMED_MESSAGE', 'read', 'k'))[0], 'MALFORMED_MESSAGE');
-    assert.equal((await failing(stage, 3, 'OTHER', 'add', 'k'))[0], 'OTHER');
+    await failing(stage, 1, 'OTHER', 'add', 'k');
+    await failing(stage, 2, 'OTHER', 'read', 'k');
     assert.deepEqual(sent.slice(0, 2), [
       [['add', 'k'], 1],
       ['read', 1, true],
@@ -819,7 +814,7 @@ describe('A command after an open query', () => {
       const stage = await Stage.opened();
       const read = stage.caller.call('read', 1, { isUnordered });
       void stage.caller.call('add', 1, { isUnordered: !isUnordered });
-      assert.deepEqual(await stage.sent(), ['2 from 1, has 0']);
+      assert.equal((await stage.sent()).join(), isUnordered ? '1 from 1, has 0,1 from 2, has 0' : '2 from 1, has 0');
       stage.caller.onResults(CLIENT_ID, 1, [[0, 'later', 2]]);
       assert.equal(await read, 'later');
     }
@@ -864,7 +859,6 @@ describe('the client of a gateway', () => {
   it('sends the other requests of a turn in one message of commands, and one of queries', async () => {
     const stage = new Stage();
     await stage.sent();
-    stage.egress.acceptsReads = () => true;
     stage.egress.sendOpened(1, CLIENT_ID, SERVICE, stage.to);
     for (const name of ['add', 'read', 'add', 'read', 'add', 'read']) {
       await request(stage, name);

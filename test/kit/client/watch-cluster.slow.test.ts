@@ -32,12 +32,10 @@ const counter = defineService({
   },
 });
 
-async function start(options: ConstructorParameters<typeof UpgradedCluster>[1], isEarlierRelease = false) {
+async function start(options: ConstructorParameters<typeof UpgradedCluster>[1]) {
   const cluster = new UpgradedCluster(counter, options);
-  cluster.isEarlierRelease = isEarlierRelease;
   const { simulated } = cluster;
   const client = await simulated.connect<typeof counter>();
-  await simulated.until('the format is chosen', () => isEarlierRelease || cluster.services[0]!.format >= 5);
   return { cluster, simulated, client };
 }
 
@@ -107,13 +105,6 @@ describe('live queries in a cluster', () => {
     await assert.rejects(simulated.settled(small.ended), { code: 'UNKNOWN_CALL' });
     await assert.rejects(simulated.settled(plus.ended), { code: 'UNKNOWN_CALL' });
     assert.deepEqual(cluster.stateOf(0), { count: 1, other: 0 });
-  });
-
-  it('are polled while the log has an earlier format', async () => {
-    const { simulated, client } = await start({}, true);
-    const { values } = collect(watch(client).count());
-    await simulated.settled(client.add());
-    await simulated.until('the next value', () => values.at(-1) === 1);
   });
 
   it('get a cursor after which the topic continues the result', async () => {

@@ -1,6 +1,7 @@
 import type { AtomicBuffer } from '../../../src/agrona/mod.ts';
 import type { Image } from '../../../src/client/mod.ts';
-import type { Cluster } from '../../../src/cluster/mod.ts';
+import { type Cluster, ClusterRole } from '../../../src/cluster/mod.ts';
+import { MessageHeaderEncoder, UseFormatEncoder } from '../../../src/kit/codecs/mod.ts';
 import { type LogFormat, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { decodeMessage, KitService } from '../../../src/kit/host/mod.ts';
 
@@ -11,8 +12,10 @@ export function loseFormatOffers(cluster: Cluster, isLost: () => boolean): void 
     decodeMessage(buffer, offset, length)?.kind === 'useFormat' && isLost() ? 1 : offer(buffer, offset, length);
 }
 
-/** The service of an earlier release, as far as its log goes: it offers no format, and lets no client wait for one. */
+/** The service of an earlier release, as far as its log goes: it offers no format but its own, and lets no client wait for one. */
 export class EarlierService extends KitService {
+  /** The newest format of that release. */
+  protected readonly ownFormat: LogFormat = 1;
   #isOpening = false;
 
   /** False makes it a service of this release. */
@@ -25,7 +28,20 @@ export class EarlierService extends KitService {
   }
 
   override onStart(cluster: Cluster, snapshotImage: Image | undefined): void {
-    loseFormatOffers(cluster, () => this.isEarlier);
+    const offer = cluster.offer.bind(cluster);
+    cluster.offer = (buffer: AtomicBuffer, offset = 0, length = buffer.capacity) => {
+      if (
+        this.isEarlier &&
+        decodeMessage(buffer, offset, length)?.kind === 'useFormat' &&
+        cluster.role === ClusterRole.LEADER
+      ) {
+        if (this.core.format >= this.ownFormat) {
+          return 1;
+        }
+        new UseFormatEncoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderEncoder()).format(this.ownFormat);
+      }
+      return offer(buffer, offset, length);
+    };
     super.onStart(cluster, snapshotImage);
   }
 
@@ -35,4 +51,11 @@ export class EarlierService extends KitService {
     super.onSessionMessage(...message);
     this.#isOpening = false;
   }
+}
+
+/** Returns the class of a release whose new logs have this format. */
+export function serviceOfFormat(format: LogFormat): typeof KitService {
+  return class extends EarlierService {
+    protected override readonly ownFormat: LogFormat = format;
+  };
 }

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
+import { NEWEST_FORMAT, PREVIOUS_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService } from '../../../src/kit/mod.ts';
 import { SimulatedService } from '../simulated-service.ts';
-import { EarlierService } from './earlier-service.ts';
+import { serviceOfFormat } from './earlier-service.ts';
 
 const SECOND_NS = 1_000_000_000;
 
 const counter = defineService({ name: 'counter', state: () => ({ n: 0 }), commands: { add: (state) => ++state.n } });
 
-it('an upgraded log gets the newest format after a whole hour under one leader', async () => {
-  let Host: typeof KitService = EarlierService;
+it('a log of the previous format gets the newest format after a whole hour under one leader', async () => {
+  let Host = serviceOfFormat(PREVIOUS_FORMAT);
   const hosts: KitService[] = [];
   const site = new SimulatedService(undefined, {
     seed: 1,
@@ -39,10 +39,10 @@ it('an upgraded log gets the newest format after a whole hour under one leader',
   for (const id of [0, 1, 2]) {
     await restart(id);
   }
-  assert.deepEqual(await formatsAt(0), [1]);
-  assert.deepEqual(await formatsAt(40), [1]);
+  assert.deepEqual(await formatsAt(0), [PREVIOUS_FORMAT]);
+  assert.deepEqual(await formatsAt(40), [PREVIOUS_FORMAT]);
   await restart(cluster.members.findIndex(({ isLeader }) => isLeader));
-  assert.deepEqual(await formatsAt(40), [1]);
-  assert.deepEqual(await formatsAt(80), [1]);
+  assert.deepEqual(await formatsAt(40), [PREVIOUS_FORMAT]);
+  assert.deepEqual(await formatsAt(80), [PREVIOUS_FORMAT]);
   assert.deepEqual(await formatsAt(101), [NEWEST_FORMAT]);
 });

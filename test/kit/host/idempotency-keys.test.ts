@@ -5,7 +5,6 @@ import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { ledger } from '../ledger.ts';
 import { SimulatedService } from '../simulated-service.ts';
 import { ScriptedService } from './core-script.ts';
-import { EarlierService } from './earlier-service.ts';
 
 const counter = defineService({
   name: 'counter',
@@ -116,15 +115,5 @@ describe('the option idempotencyKey of a call', () => {
       message: /has 256 characters; use text of 1 to 255/,
     });
     assert.deepEqual(service.differences, []);
-  });
-
-  it('fails, and is not applied, while the log has an earlier format', async () => {
-    const service = new SimulatedService(ledger, { seed: 2, memberCount: 1, Host: EarlierService });
-    const bank = await service.connect<typeof ledger>();
-    await assert.rejects(service.settled(bank.deposit(deposit, { idempotencyKey: 'a' })), {
-      code: 'KEYS_UNAVAILABLE',
-      outcome: 'not applied',
-    });
-    assert.equal(await service.settled(bank.balance('ada')), 0n);
   });
 });

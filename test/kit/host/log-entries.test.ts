@@ -5,7 +5,14 @@ import { MemberDirectory } from '../../../src/cluster/files/mod.ts';
 import { type Cluster, ClusterRole, ClusterTimeUnit } from '../../../src/cluster/mod.ts';
 import { ClusterControlToggle, readMemberCount, writeMemberCount } from '../../../src/cluster/protocol/mod.ts';
 import * as Codecs from '../../../src/kit/codecs/mod.ts';
-import { decode, encode, hashOf, NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
+import {
+  decode,
+  encode,
+  hashOf,
+  type LogFormat,
+  NEWEST_FORMAT,
+  PREVIOUS_FORMAT,
+} from '../../../src/kit/encoding/mod.ts';
 import { copiedState } from '../../../src/kit/host/copied-state.ts';
 import { KnownMembers } from '../../../src/kit/host/divergence/known-members.ts';
 import type { Digest } from '../../../src/kit/host/machine/digest.ts';
@@ -118,18 +125,25 @@ describe('a service with a new log', () => {
     assert.throws(() => useFormat(member, NEWEST_FORMAT + 1), /update aeron-ts on this member/);
 
     const copied = new HostedService(one);
-    writeMemberCount('/data', { members: 3, format: 1 }, copied.platform);
+    writeMemberCount('/data', { members: 3 }, copied.platform);
     assert.deepEqual(readMemberCount('/data', copied.startFrom(member).platform), { members: 3, format: 4 });
   });
 });
 
-describe('a service with a log of an earlier format', () => {
+/** A member that has applied a call in this format. */
+function inFormat(format: LogFormat, endpoints: readonly string[]): HostedService {
+  const member = new HostedService(one, endpoints).start();
+  useFormat(member, format);
+  member.open();
+  member.call(['add', 1]);
+  member.takeOffers();
+  return member;
+}
+
+describe('a service with a log of the previous format', () => {
   it('answers clients at once, and offers the newest format after an hour, also after a snapshot', () => {
-    const first = new HostedService(one).start();
-    first.open();
-    first.call(['add', 1]);
-    first.takeOffers();
-    for (const member of [first, new HostedService(one).startFrom(first)]) {
+    const first = inFormat(PREVIOUS_FORMAT, ALONE);
+    for (const member of [new HostedService(one, ALONE).startFrom(first), first]) {
       member.open();
       assert.equal(member.takeSent().length, 1);
       const offers = [3_600_999n, 3_601_000n].map((time) => {
@@ -141,10 +155,59 @@ describe('a service with a log of an earlier format', () => {
     }
   });
 
-  it('begins the hour again when a member returns to an earlier release', () => {
-    const choice = new FormatChoice({ phase: 'serving' });
-    const isTime = (hours: number) => choice.isTimeForNewest(hours * 3_600_000, NEWEST_FORMAT - (hours === 2 ? 1 : 0));
-    assert.deepEqual([1, 2, 3, 4].map(isTime), [false, false, false, true]);
+  it('keeps it although no call was made yet', () => {
+    const member = new HostedService(one, THREE).start();
+    useFormat(member, PREVIOUS_FORMAT);
+    member.open();
+    assert.deepEqual([member.takeSent().length, member.takeOffers()], [1, []]);
+  });
+
+  it('begins the hour again when a member returns to the previous release', () => {
+    const upgrade = {
+      phase: 'serving',
+      isNew: false,
+      awaitsRelease: false,
+      core: { format: PREVIOUS_FORMAT },
+    } as const;
+    const choice = new FormatChoice(upgrade, { isMember: true, proposesCode: true });
+    const next = (hours: number) =>
+      choice.next(hours * 3_600_000, hours === 2 ? PREVIOUS_FORMAT : NEWEST_FORMAT, false);
+    assert.deepEqual([1, 2, 3, 4].map(next), [undefined, undefined, undefined, NEWEST_FORMAT]);
+  });
+});
+
+describe('a service with a log of an older format', () => {
+  const USE_PREVIOUS = { ...USE_FORMAT, format: PREVIOUS_FORMAT, keepsStrictness: true };
+  /** A new leader, with a client that waits. */
+  const leaderOf = (format: LogFormat, endpoints: readonly string[]): HostedService => {
+    const member = new HostedService(one, endpoints).startFrom(inFormat(format, []));
+    member.term();
+    member.open();
+    assert.deepEqual(member.takeSent(), []);
+    return member;
+  };
+
+  it('adopts the newest one at the start of its term, before it answers', () => {
+    for (let format = 1; format < PREVIOUS_FORMAT; format++) {
+      const member = leaderOf(format as LogFormat, ALONE);
+      assert.deepEqual([member.commit(), member.takeSent().length], [[USE_FORMAT], 1]);
+    }
+  });
+
+  it('adopts the previous one after three seconds if a member is silent', () => {
+    const member = leaderOf(8, THREE);
+    while (member.service.format === 8) {
+      assert.deepEqual(member.takeSent(), []);
+      member.expire('check');
+      member.commit();
+    }
+    const { service, cluster } = member;
+    assert.deepEqual([service.format, service.core.keptStrictness], [PREVIOUS_FORMAT, 8]);
+    assert.deepEqual([cluster.time, member.takeSent().length], [4000n, 1]);
+  });
+
+  it('adopts the previous one at once if it does not know the members', () => {
+    assert.deepEqual(leaderOf(8, []).commit(), [USE_PREVIOUS]);
   });
 });
 
@@ -178,17 +241,11 @@ describe('the service of a leader', () => {
     assert.deepEqual(receivers(), []);
   });
 
-  it('refuses data through the log while its memory is full, starting with format 2', () => {
+  it('refuses data through the log while its memory is full', () => {
     const thread = new PlayedThread();
-    const member = new HostedService(one, [], thread).start();
-    member.open();
-    member.takeOffers();
-    member.term();
+    const member = new HostedService(one, [], thread).begin();
+    assert.deepEqual([member.result('note', 'a'), member.result('note', 'long enough')], [1, 2]);
     thread.heap.share = 0.95;
-    member.work();
-    assert.deepEqual([member.result('note', 'a'), member.commit()], [1, []]);
-    useFormat(member, 2);
-    assert.equal(member.result('note', 'long enough'), 2);
     member.work();
     member.work();
     assert.deepEqual(member.takeOffers(), [{ kind: 'limitGrowth', isLimited: true }]);
@@ -633,12 +690,12 @@ describe('a copy of a service', () => {
 describe('the notes in the directory of a member', () => {
   it('replace the members of the options, except in copies, and are read once per second', () => {
     const { platform, cluster } = new HostedService(one);
-    writeMemberCount('/data', { members: 1, format: 1 }, platform);
+    writeMemberCount('/data', { members: 1 }, platform);
     assert.equal(new TextDecoder().decode(platform.files.readWhole('/data/member-count')), '1\n');
     new MemberDirectory(platform.files, '/data').replace('members', '0,a:1,a:2,a:3,a:4,a:5|4,e:1,e:2,e:3,e:4,e:5');
     assert.deepEqual(
       [readMemberCount('/data', platform), readMemberCount('/', platform)],
-      [{ members: 2, format: 1 }, undefined],
+      [{ members: 2, format: undefined }, undefined],
     );
     const known = [ALONE, []].map((given) => {
       const members = new KnownMembers(given);

@@ -139,10 +139,10 @@ describe('the log format of the kit', () => {
     assert.equal(await other.call(1, [['take']]), 'results 1: [[0,2]]');
   });
 
-  it('changes to the newest one an hour after an update, and both releases replay the log', async () => {
+  it('changes to the newest one before the first answer after an update, and old entries keep their results', async () => {
     const services: KitService[] = [];
     const { world, cluster } = launch(() => {
-      services.push(services.length === 0 ? new EarlierService(anything) : new KitService(anything));
+      services.push(services.length === 0 ? new EarlierService(anything) : new KitService(anything, ['10.0.0.1:9002']));
       return services.at(-1)!;
     });
     const client = new RawClient(world, cluster);
@@ -156,14 +156,8 @@ describe('the log format of the kit', () => {
     restart();
     const other = new RawClient(world, cluster, '10.0.1.2');
     await other.open();
-    assert.equal(await other.call(1, [['logout'], ['session']]), 'results 1: [[0,null],[0,1]]');
-    assert.equal(services.at(-1)!.format, 1);
-    await other.call(3, [['take']]);
-    cluster.members[0]!.host.setClockOffset(3_600_000);
-    await other.call(4, [['take']]);
-    await other.call(5, [['take']]);
     assert.equal(services.at(-1)!.format, NEWEST_FORMAT);
-    assert.equal(await other.call(6, [['logout'], ['session']]), 'results 6: [[0,null],[0,"none"]]');
+    assert.equal(await other.call(1, [['session'], ['logout'], ['session']]), 'results 1: [[0,1],[0,null],[0,"none"]]');
     const { replicated } = services.at(-1)!;
     restart();
     const third = new RawClient(world, cluster, '10.0.1.3');
@@ -174,6 +168,21 @@ describe('the log format of the kit', () => {
       (decode(services.at(-1)!.replicated) as Replicated).state,
       (decode(replicated) as Replicated).state,
     );
+  });
+
+  it('refuses a key before 3 and a user before 5, instead of ignoring them', () => {
+    const codes = ([2, 3, 4, 5] as const).map((format) => {
+      const service = new ScriptedService(anything);
+      service.core.useFormat(format);
+      const calls = [[['logout', 'key']], [['logout', 'other', { id: 'ada' }]]];
+      return service.call(service.open(), 1, calls).map((answer) => /MALFORMED_MESSAGE/.test(String(answer)));
+    });
+    assert.deepEqual(codes, [
+      [true, true],
+      [false, true],
+      [false, true],
+      [false, false],
+    ]);
   });
 
   it('2 stores what handlers write, whatever they have read', () => {

@@ -8,7 +8,6 @@ import type { AnyService } from '../../../src/kit/definition/mod.ts';
 import { KitService } from '../../../src/kit/host/mod.ts';
 import { defineService, watch } from '../../../src/kit/mod.ts';
 import { mockCluster } from '../../../src/kit/testing/mod.ts';
-import { RawClient } from '../host/raw-client.ts';
 import { SimulatedService } from '../simulated-service.ts';
 import { library, MIB } from './library.ts';
 import { assertBytes, simulatedLibrary } from './simulated-library.ts';
@@ -139,16 +138,5 @@ describe('The result of a query', () => {
       assertBytes((await site.settled(values.next())).value, edition, 200 * KIB);
       await site.settled(client.revise());
     }
-  });
-
-  it('has the limit of a command for a client that cannot fetch pieces', async () => {
-    const site = simulatedLibrary();
-    await site.connect();
-    const client = new RawClient(site.world, site.cluster, '10.0.2.1');
-    await client.open();
-    assert.match(
-      await client.call(1, [['text', 200_000]]),
-      /"RESULT_TOO_LONG",.*has 200007 bytes, and limits.maxResultLength is 122880/,
-    );
   });
 });

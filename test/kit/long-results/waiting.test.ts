@@ -24,7 +24,6 @@ class Leader {
   readonly pieces: Array<[id: number, offset: number, piece: Uint8Array]> = [];
   readonly results = new LongResults<ReturnType<typeof sessionOf>>({
     platform: this.world.host('leader').process('member').platform,
-    isAvailable: () => true,
     isAnswering: () => true,
     lackOfMemory: () => undefined,
     sendPiece: (id, offset, piece) => this.pieces.push([id, offset, piece]),

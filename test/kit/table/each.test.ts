@@ -81,7 +81,7 @@ describe('An index on each element of an array', () => {
 
   it('follows an import, also one that replaces rows', async () => {
     const schema = z.object({ id: z.string(), tags: z.array(z.string()) });
-    const { load, compare, mock } = mockTable(schema, {}, [], {}, undefined, { byTag: each('tags') });
+    const { load, compare, mock } = mockTable(schema, {}, [], {}, { byTag: each('tags') });
     const tagged = (tag: string) => Reflect.get(mock.state.rows, 'byTag').count({ prefix: [tag] });
     await load('id,tags\na,"[""x"",""y""]"\nb,"[""y""]"\n');
     assert.deepEqual(['x', 'y', 'z'].map(tagged), [1, 2, 0]);

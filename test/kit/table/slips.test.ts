@@ -171,9 +171,32 @@ describe('Removing from a table', () => {
     assert.throws(() => state.readable.events.deleteRange({}), { code: 'READ_ONLY_STATE' });
   });
 
-  it('waits for format 7, because an earlier aeron-ts would replay it as a failure', () => {
+  it('is replayed as a failure in logs before format 7', () => {
     const rows = stateOf(6).writable.events;
     assert.throws(() => rows.deleteRange({}), { code: 'NOT_ACTIVE_YET' });
     assert.throws(() => rows.update(1, (old) => old), { code: 'NOT_ACTIVE_YET' });
+  });
+});
+
+describe('A scan', () => {
+  const rows = table((row: { id: number }) => row, { key: 'id' }).from([{ id: 1 }, { id: 2 }, { id: 3 }]);
+
+  it('has the iterator helpers', () => {
+    const state = new TrackedState({ rows }).readable;
+    assert.deepEqual(state.rows.scan().take(2).toArray(), [{ id: 1 }, { id: 2 }]);
+    assert.deepEqual(
+      state.rows
+        .scan()
+        .drop(1)
+        .map(({ id }) => id)
+        .take(1)
+        .toArray(),
+      [2],
+    );
+    assert.throws(() => state.rows.scan().take(-1), RangeError);
+  });
+
+  it('returns an array from take in logs before format 10', () => {
+    assert.deepEqual(new TrackedState({ rows }, 9).readable.rows.scan().take(2), [{ id: 1 }, { id: 2 }]);
   });
 });

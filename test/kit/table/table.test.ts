@@ -139,7 +139,7 @@ describe('The rows of a table', () => {
       8,
     ).writable;
     const long = 'x'.repeat(70_000);
-    assert.throws(() => rows.orders.upsert({ id: 1, owner: 'bob' }), { code: 'NOT_ACTIVE_YET', message: /format 9/ });
+    assert.throws(() => rows.orders.upsert({ id: 1, owner: 'bob' }), { code: 'NOT_ACTIVE_YET', message: /format 8/ });
     assert.throws(() => rows.orders.range({ offset: 1 }), { code: 'INVALID_RANGE' });
     assert.throws(() => rows.orders.insert({ id: 1, owner: 'bob', tags: [long] }), /the limit is 65535/);
     assert.throws(() => rows.texts.update(1 as never, { text: long } as never), /the limit is 65535/);

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { z } from 'zod';
 import { loadRelease } from '../../../src/kit/code/release/mod.ts';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
-import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
+import { NEWEST_FORMAT, PREVIOUS_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import type { CopyRequest } from '../../../src/kit/host/mod.ts';
 import { table } from '../../../src/kit/mod.ts';
 import { HostedService, PlayedThread } from '../host/hosted-service.ts';
@@ -199,30 +199,16 @@ describe('Tables at a restart with an edited definition', () => {
     assert.equal(indexed.result('run', ['orders.byOwner.count', { prefix: ['user1'] }]), SIZE / 2);
   });
 
-  it('end the hour in which the log keeps an earlier format', () => {
-    const member = host(define({ fields: '' })).begin();
-    member.service.core.useFormat(5);
-    const formats = ['', 'orders'].map((fields) => {
-      const restarted = restart(member, { fields });
-      restarted.call(['fill', [0, 0]]);
-      restarted.commit();
-      return restarted.service.format;
-    });
-    assert.deepEqual(formats, [5, NEWEST_FORMAT]);
-  });
-
-  it('keep that hour in format 6, unless they are followed or the code is switched', () => {
-    const followed = define({ parts: "topics: { orders: require('aeron-ts/kit').tableTopic() }" });
-    const formats = [first, followed, after({})].map((program) => {
+  it('keep the hour of the previous log format, unless the code is switched', () => {
+    const formats = [first, after({})].map((program) => {
       const member = host(program).begin(first);
-      member.service.core.useFormat(6);
+      member.service.core.useFormat(PREVIOUS_FORMAT);
       member.call(['fill', [0, 1]]);
       member.commit();
       return [finish(member), member.service.format];
     });
     assert.deepEqual(formats, [
-      [1, 6],
-      [1, NEWEST_FORMAT],
+      [1, PREVIOUS_FORMAT],
       [2, NEWEST_FORMAT],
     ]);
   });

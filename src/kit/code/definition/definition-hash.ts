@@ -1,14 +1,13 @@
-import { type AnyService, accessOf } from '../../definition/mod.ts';
+import { type AnyService, accessOf, statedStrictness } from '../../definition/mod.ts';
 import { hashOf } from '../../encoding/mod.ts';
 
 /**
  * Hashes a version of a service: its limits, and the names and source texts of its functions. It cannot see what these call, nor
  * the validators.
  */
-export function hashOfDefinition(
-  { state, commands, queries, timers, migrate, topics, limits, effects, outcomes, strictness }: AnyService,
-  read = (source: string): unknown => source,
-): number {
+export function hashOfDefinition(service: AnyService, read = (source: string): unknown => source): number {
+  const { state, commands, queries, timers, migrate, topics, limits, effects, outcomes } = service;
+  const strictness = statedStrictness(service);
   // Without effects, the hash is that of earlier releases.
   const hasEffects = Object.keys(effects).length > 0;
   const sources = [commands, queries, timers, migrate, ...(hasEffects ? [outcomes] : [])].map((functions) =>

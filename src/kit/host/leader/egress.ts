@@ -59,7 +59,6 @@ export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   watch?: Answers<ClientSession>['watch'];
   long?: Answers<ClientSession>['long'];
-  acceptsReads?: () => boolean;
   describeRelease?: () => ServiceFacts['release'];
   /** While it returns true, results and topic messages are dropped. Clients request them again. */
   isSilenced?: () => boolean;
@@ -105,7 +104,7 @@ export class Egress implements Answers<ClientSession> {
       commands: Object.keys(commands),
       queries: Object.keys(queries),
       maxMessageLength: this.#cluster.maxMessageLength,
-      ...(this.acceptsReads?.() && { acceptsReads: true }),
+      acceptsReads: true,
       ...(this.stampsQueries && { stampsQueries: true }),
       ...(upgrade && { upgrade }),
       ...(divergence !== undefined && { divergence }),

@@ -1,4 +1,4 @@
-import { AeronEvent, MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
+import { MILLISECOND_NS, SECOND_NS } from '../../../agrona/internal.ts';
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import type { HostParts } from '../parts.ts';
 import type { LeaderMessages } from './leader-messages.ts';
@@ -25,23 +25,13 @@ export class Expiry {
   }
 
   poll(nowNs: number): void {
-    const { cluster, report, upgrade } = this.#p;
+    const { cluster, upgrade } = this.#p;
     if (nowNs < this.#dueNs || cluster.role !== ClusterRole.LEADER) {
       return;
     }
     this.#dueNs = nowNs + this.#intervalNs;
-    const { clients, keys, rules, service, topics } = upgrade.core;
+    const { clients, keys, topics } = upgrade.core;
     if (clients.length + keys.length + topics.length === 0) {
-      return;
-    }
-    if (!rules.expiry) {
-      report(
-        new AeronEvent(
-          'CONFIGURATION',
-          `retention does not cover the topics and stored results of service '${service.name}' yet, because its log has format ` +
-            `${rules.format}; the first call an hour after all members were upgraded changes that`,
-        ),
-      );
       return;
     }
     // The consensus module may drop the offer, so it is repeated until it appears in the log.

@@ -44,13 +44,12 @@ export class LeaderMessages {
     this.#cluster = cluster;
   }
 
-  useFormat(nowMs: number, format: LogFormat, keepsStrictness = false): void {
+  useFormat(nowMs: number, format: LogFormat): void {
     this.#tell(nowMs, (buffer) => {
       const encoder = new UseFormatEncoder().wrapAndApplyHeader(buffer, 0, header).format(format);
-      if (rulesOfFormat(format).timeZone) {
-        const zone = unguarded(localTimeZone);
-        encoder.putPayload(encodeValue(keepsStrictness ? [zone, true] : zone));
-      }
+      const zone = unguarded(localTimeZone);
+      // The second element keeps the strictness.
+      encoder.putPayload(encodeValue(rulesOfFormat(format).everyRefusal ? zone : [zone, true]));
       return encoder;
     });
   }

@@ -57,7 +57,6 @@ export class Leader {
       ),
     );
     this.reads = new UnloggedQueries(parts, egress);
-    egress.acceptsReads = () => parts.upgrade.core.rules.unloggedQueries;
     egress.stampsQueries = thread?.answersFromLaterState !== true;
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(
@@ -67,7 +66,6 @@ export class Leader {
     );
     const longResults = new LongResults({
       platform: cluster.aeron.context.platform,
-      isAvailable: egress.acceptsReads,
       isAnswering: () => parts.role.isMember && !egress.isSilenced?.(),
       lackOfMemory: (length) =>
         this.#heap?.isFull ? 'its memory is nearly full' : unguarded(() => heap?.lackOfMemory?.(length)),
@@ -189,12 +187,7 @@ export class Leader {
     const { cluster, role, upgrade } = this.#p;
     const { core } = upgrade;
     const isFull = this.#heap?.isFull === true;
-    if (
-      isFull === core.isGrowthLimited ||
-      !core.rules.limitedGrowth ||
-      cluster.role !== ClusterRole.LEADER ||
-      !role.isMember
-    ) {
+    if (isFull === core.isGrowthLimited || cluster.role !== ClusterRole.LEADER || !role.isMember) {
       return;
     }
     // The consensus module may drop the offer, so it is repeated until it appears in the log.

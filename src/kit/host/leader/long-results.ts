@@ -2,7 +2,7 @@ import { KIB, MIB, parseSize, SECOND_NS } from '../../../agrona/internal.ts';
 import type { ClientSession } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { Platform } from '../../../platform/mod.ts';
-import { acceptsPieces, encode, IN_PIECES, type LongResult, MAX_PIECE_REQUESTS, RELEASE } from '../../encoding/mod.ts';
+import { encode, IN_PIECES, type LongResult, MAX_PIECE_REQUESTS, RELEASE } from '../../encoding/mod.ts';
 import type { LongAnswers, Question } from '../machine/answers.ts';
 import { failureOf, isResult } from '../machine/outcome-encoding.ts';
 
@@ -29,8 +29,6 @@ type Session = Pick<ClientSession, 'id' | 'responseChannel'>;
 /** What `LongResults` needs from the leader. */
 export interface LongResultsHost<S> {
   readonly platform: Pick<Platform, 'clock' | 'random'>;
-  /** Whether the log format lets clients request pieces. */
-  isAvailable(): boolean;
   /** False if replies reach no client. A result then stays as it is. */
   isAnswering(): boolean;
   /** Returns undefined if the process has that many free bytes, and otherwise the reason. */
@@ -61,7 +59,7 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
   /** The total length of the waiting results, in bytes. */
   length: number = 0;
   readonly #host: LongResultsHost<S>;
-  /** The room in one message, by session id; 0 for a client of an earlier version. */
+  /** The room in one message, by session id. */
   readonly #rooms: Map<number, number> = new Map();
   readonly #readers: Map<number, Reader> = new Map();
   #nextId: number | undefined;
@@ -70,12 +68,8 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
     this.#host = host;
   }
 
-  areAcceptedBy(session: S): boolean {
-    return this.#roomOf(session) > 0 && this.#host.isAvailable();
-  }
-
   isTooLong(length: number, session: S): boolean {
-    return length > this.#roomOf(session) && this.areAcceptedBy(session);
+    return length > this.#roomOf(session);
   }
 
   announcementOf(question: Question, session: S): Uint8Array | undefined {
@@ -159,7 +153,7 @@ export class LongResults<S extends Session = ClientSession> implements LongAnswe
   #roomOf({ id, responseChannel }: S): number {
     let length = this.#rooms.get(id);
     if (length === undefined) {
-      length = acceptsPieces(responseChannel) ? roomIn(responseChannel) : 0;
+      length = roomIn(responseChannel);
       this.#rooms.set(id, length);
     }
     return length;

@@ -378,7 +378,7 @@ export class SlowQueries {
     const trace = question.watchId === undefined || elapsedMs === undefined ? undefined : new QueryTrace();
     const outcome = trace?.unpack(answer) ?? answer;
     // `LongResults` keeps longer ones, within its limits.
-    if (outcome.length <= MAX_WHOLE_LENGTH || question.needsOneMessage) {
+    if (outcome.length <= MAX_WHOLE_LENGTH) {
       this.#answered.push({ question: { caller: question.caller, sequence: question.sequence }, outcome });
     }
     if (this.#answered.length > MAX_KEPT) {

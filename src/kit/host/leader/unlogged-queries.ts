@@ -23,7 +23,7 @@ export class UnloggedQueries implements Reader {
   /** Called on the leader after a call or a timer. Only a logged one can settle which version of the service answers in a term. */
   enable(): void {
     const { cluster, upgrade } = this.#p;
-    if (upgrade.core.rules.unloggedQueries && upgrade.phase === 'serving') {
+    if (upgrade.phase === 'serving') {
       acceptReads(cluster, this);
     }
   }

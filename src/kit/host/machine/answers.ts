@@ -39,8 +39,6 @@ export interface Answers<S extends Sender = Sender> {
 
 /** Keeps the results of queries that do not fit one message: see `result-pieces.ts`. */
 export interface LongAnswers<S> {
-  /** False for a client of an earlier version. */
-  areAcceptedBy(sender: S): boolean;
   /** Whether an outcome of this length must be passed to `hold`. */
   isTooLong(length: number, sender: S): boolean;
   /** Takes over the outcome of a query, and returns the one to send in its place. */
@@ -63,8 +61,6 @@ export interface Question {
   readonly batch?: Omit<CallBatch, 'calls'> | undefined;
   readonly sessionId?: number;
   readonly isStamped?: boolean;
-  /** Set if the client cannot fetch pieces. The result then has the limit of a command's. */
-  readonly needsOneMessage?: boolean;
   readonly watchId?: number | undefined;
   readonly timeline?: string | undefined;
 }

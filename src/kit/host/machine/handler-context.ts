@@ -14,7 +14,7 @@ import {
   TOPIC_CURSOR,
   type User,
 } from '../../definition/mod.ts';
-import { encode, hashOf, type LogRules, MAX_EFFECT_LENGTH, NO_EFFECTS_YET } from '../../encoding/mod.ts';
+import { encode, hashOf, type LogRules, MAX_EFFECT_LENGTH } from '../../encoding/mod.ts';
 import type { FollowedTables } from './followed-tables.ts';
 import { EFFECT_OVERHEAD, type Outbox } from './outbox.ts';
 import { SeededRandom } from './random.ts';
@@ -196,7 +196,7 @@ export class HandlerContext implements Context {
       throw new AeronError('UNKNOWN_EFFECT', `service '${service.name}' declares no effect '${name}', but: ${names}`);
     }
     if (!rules.effects) {
-      throw new AeronError('EFFECTS_UNAVAILABLE', NO_EFFECTS_YET);
+      throw new AeronError('EFFECTS_UNAVAILABLE', `log format ${rules.format} has no effects`);
     }
     const { maxPending } = service.effects[name]!;
     const requested = this.#requested?.get(name) ?? 0;

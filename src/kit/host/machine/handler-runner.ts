@@ -269,7 +269,7 @@ export class HandlerRunner {
       outcomes.removeFrom(length);
       const result = machine.state.query((state) => run(state, input, context, machine.state.rules));
       const { limits } = machine.service;
-      const maxLength = question.needsOneMessage ? limits.maxResultLength : maxQueryLength(limits);
+      const maxLength = maxQueryLength(limits);
       addOutcomeOf(result, maxLength, outcomes, maxLength === limits.maxResultLength ? undefined : QUERY_LIMIT);
     };
     try {

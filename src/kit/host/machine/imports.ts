@@ -17,8 +17,6 @@ export type ImportMark = readonly [id: string, count: number, digest: string];
 
 /** Without `batch` and `rows`, the call returns an `ImportStatus`. */
 export interface ImportRequest extends ImportRows {
-  /** Asks the cluster to adopt the newest log format. */
-  readonly enable?: boolean;
   /** The digest that the file's mark must have before these rows, so that two importers cannot both add them. */
   readonly after?: string | undefined;
   readonly mark?: ImportMark;
@@ -29,13 +27,12 @@ export interface ImportStatus {
   readonly fields: readonly string[];
   readonly hasValidator: boolean;
   readonly marks: readonly ImportMark[];
-  /** Missing before the rule `checkedImports`. */
-  readonly checks?: {
+  readonly checks: {
     readonly hidden: readonly string[];
     readonly outline: readonly DeclaredObject[];
     /** The topics on which handlers may publish the rows, unless the table has a `tableTopic`. */
     readonly topics: readonly string[];
-    /** Set by the rule `unambiguousImports`. */
+    /** Set by the rule `unambiguousImports`, for importers of 0.7.0. */
     readonly refusesUnclear?: true;
   };
 }
@@ -44,7 +41,6 @@ export interface ImportStatus {
 interface ImportHost {
   readonly service: AnyService;
   readonly state: { readonly tables: Tables; readonly rules: LogRules };
-  readonly releases: { wantedMs: number };
 }
 
 /** The progress of the latest imports. It changes together with their rows, which lets an import resume exactly. */
@@ -67,9 +63,6 @@ export class Imports {
         throw new Rejection('UNKNOWN_TABLE', [...tables.keys()]);
       }
       const table = state[request.table]!;
-      if (request.enable) {
-        host.releases.wantedMs = context.now;
-      }
       return this.#hasRows(request) ? this.#add(table, request) : this.#status(storeOf(table)!);
     };
     this.run = runsOf('command', { [IMPORT_CALL]: { access: 'operator', handle } }, host.service).get(IMPORT_CALL)!;
@@ -95,7 +88,7 @@ export class Imports {
     return this.#isChecked && replace !== undefined;
   }
 
-  #status(store: TableStore): ImportStatus {
+  #status(store: TableStore): ImportStatus | Omit<ImportStatus, 'checks'> {
     const hasValidator = '~standard' in Object(store.schema);
     const fields = knownFieldsOf(store, this.#isChecked ? requiredFieldsOf(store) : undefined);
     const status = { key: store.primary.fields, fields, hasValidator, marks: this.marks };

@@ -102,7 +102,7 @@ export type ReleaseRequest =
   | { readonly kind: 'list' }
   // Resumes the suspended handlers of the active release.
   | { readonly kind: 'resume'; readonly hash: string; readonly id?: undefined }
-  // Asks for the log format of releases.
+  // Only in stored entries, where it is answered like 'list'.
   | { readonly kind: 'enable' };
 
 export interface ReleaseStatus {
@@ -241,7 +241,6 @@ export class Releases {
     const mayDeploy = isOperator(identity?.role);
     const request = Object(input) as ReleaseRequest;
     if (!rules.releases) {
-      this.wantedMs = mayDeploy && request.kind === 'enable' ? nowMs : this.wantedMs;
       return undefined;
     }
     const isOpen = request.kind === 'list' && caller.user === undefined && caller.principal.length === 0;
@@ -352,7 +351,7 @@ export class Releases {
       return refusal ?? {};
     }
     if (request.kind === 'begin') {
-      // Only a format with suspensions can get rid of a release that hangs.
+      // The release may use what only the newest format can do.
       this.wantedMs = request.dryRun ? this.wantedMs : nowMs;
       const refusal = this.#refusalOf(request);
       if (refusal === undefined && Array.isArray(request.acceptedLosses)) {

@@ -1,6 +1,6 @@
 import { allowLibraryOutput, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import { type AnyService, type Caller, hasAccessRules } from '../../definition/mod.ts';
+import { type AnyService, type Caller, hasAccessRules, statedStrictness } from '../../definition/mod.ts';
 import {
   type CallBatch,
   decode,
@@ -184,7 +184,7 @@ export class ServiceCore implements Machine {
   /** Takes the rules of a log that already has this format. */
   resolveRules(format: LogFormat, keptStrictness: number | undefined): void {
     this.keptStrictness = keptStrictness;
-    this.state.rules = rulesOfFormat(format, this.service.strictness ?? keptStrictness);
+    this.state.rules = rulesOfFormat(format, statedStrictness(this.service) ?? keptStrictness);
   }
 
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
@@ -391,7 +391,6 @@ export class ServiceCore implements Machine {
         batch,
         sessionId: sender.id,
         isStamped,
-        needsOneMessage: answers.long?.areAcceptedBy(sender) === false,
         watchId,
         timeline: answers.timeline,
       };

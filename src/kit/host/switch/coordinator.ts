@@ -3,7 +3,7 @@ import { addUndoPoint, MemberDirectory, type UndoPoint } from '../../../cluster/
 import { answerLater, ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import { hashOfDefinition } from '../../code/definition/mod.ts';
-import { firstFormatWith, hasNewestRules, NEWEST_FORMAT, type UpgradeFacts } from '../../encoding/mod.ts';
+import { hasNewestRules, isReplayOnly, type UpgradeFacts } from '../../encoding/mod.ts';
 import { maxWrittenRows } from '../../state/mod.ts';
 import type { Leader } from '../leader/leader.ts';
 import type { Digest } from '../machine/digest.ts';
@@ -59,6 +59,7 @@ export class Coordinator {
   agreement: Agreement | undefined;
   readonly #p: HostParts;
   readonly #leader: Leader;
+  readonly #knownFormat: () => number;
   /** Undefined unless this member was started with a release. */
   readonly #image: ImageInstall | undefined;
   #trial: Trial | undefined;
@@ -70,12 +71,14 @@ export class Coordinator {
   /** While background work continues the check in a pause: the cluster time of the last entry. */
   #checkingAtMs: number | undefined;
 
-  constructor(parts: HostParts, leader: Leader) {
+  /** @param knownFormat returns the newest log format that all members support */
+  constructor(parts: HostParts, leader: Leader, knownFormat: () => number) {
+    this.#knownFormat = knownFormat;
     this.#p = parts;
     this.#leader = leader;
     const image = parts.upgrade.code.source?.image;
     this.#image = image && new ImageInstall(image, parts, leader.messages);
-    this.format = new FormatChoice(parts.upgrade);
+    this.format = new FormatChoice(parts.upgrade, parts.role);
     this.#tables = parts.upgrade.code.source && new TablePreparation(parts);
   }
 
@@ -83,7 +86,7 @@ export class Coordinator {
     const { phase, core } = this.#p.upgrade;
     const { isPending, isRecordOnly } = this.#image?.request ?? {};
     const isAsked = this.agreement?.hasFailed === false || isPending === true || isRecordOnly === true;
-    return isAsked || phase === 'paused' || core.releases.pending !== undefined;
+    return isAsked || this.format.isOverdue || phase === 'paused' || core.releases.pending !== undefined;
   }
 
   /** For the digest of this member. */
@@ -98,7 +101,7 @@ export class Coordinator {
   /** Whether the leader needs the digest of each member, to learn that all support the newest format. */
   needsFormats(nowMs: number): boolean {
     const { format, releases } = this.#p.upgrade.core;
-    return !hasNewestRules(format) && nowMs - releases.wantedMs < WANTED_MS;
+    return this.format.isOverdue || (!hasNewestRules(format) && nowMs - releases.wantedMs < WANTED_MS);
   }
 
   /** Somebody who has edited the definition and restarted expects the edit to run. */
@@ -158,27 +161,19 @@ export class Coordinator {
     }
   }
 
-  /** Offers the newest format when all members are ready for it. */
-  chooseFormat({ isLeader, nowMs }: LogEntry, others: { readonly knownFormat: number } | undefined): void {
-    const { format, rules, state, followed } = this.#p.upgrade.core;
-    const isOld = isLeader && !hasNewestRules(format);
-    // An aeron-ts that cannot run this code leaves no downgrade to wait for.
-    const isNeeded =
-      isOld &&
-      (this.needsFormats(nowMs) ||
-        (followed !== undefined && !rules.followedTables) ||
-        (state.tables.size > 0 && !rules.tables));
-    if (isOld && this.format.isTimeForNewest(nowMs, others?.knownFormat ?? NEWEST_FORMAT, isNeeded)) {
-      this.#offerNewestFormat(nowMs);
+  /** Offers another log format when it is time. @param isNeeded whether other code is waiting for the newest one */
+  chooseFormat({ isLeader, nowMs }: LogEntry, isNeeded: boolean = false): void {
+    if (isLeader && !hasNewestRules(this.#p.upgrade.core.format)) {
+      const format = this.format.next(nowMs, this.#knownFormat(), isNeeded || this.needsFormats(nowMs));
+      if (format !== undefined) {
+        this.#leader.messages.useFormat(nowMs, format);
+      }
     }
   }
 
   /** Begins the switch when the digests show that all members are ready for it. */
-  chooseVersion(
-    digest: Digest,
-    { isLeader, nowMs, position }: LogEntry,
-    others?: { readonly knownFormat: number },
-  ): void {
+  chooseVersion(digest: Digest, entry: LogEntry): void {
+    const { isLeader, nowMs, position } = entry;
     const { cluster, members, upgrade } = this.#p;
     this.#tables?.hear(digest, nowMs);
     if (!isLeader || this.agreement === undefined) {
@@ -190,11 +185,13 @@ export class Coordinator {
     if (stage === undefined || upgrade.phase === 'paused' || upgrade.core.releases.pending) {
       return;
     }
-    const { format, rules } = upgrade.core;
-    const isNewestKnown = hasNewestRules(others?.knownFormat ?? NEWEST_FORMAT);
-    if (stage === 'agreed' && (rules.tables || upgrade.isNew) && !hasNewestRules(format) && isNewestKnown) {
-      // The next code may use what only the newest format can do.
-      this.#offerNewestFormat(nowMs);
+    const { format } = upgrade.core;
+    // The next code may use what only the newest format can do.
+    if (
+      isReplayOnly(format) ||
+      (stage === 'agreed' && !hasNewestRules(format) && hasNewestRules(this.#knownFormat()))
+    ) {
+      this.chooseFormat(entry, true);
       return;
     }
     if (this.#image !== undefined) {
@@ -207,12 +204,7 @@ export class Coordinator {
     if (result === undefined || result.failure !== undefined || stage !== 'agreed') {
       return;
     }
-    if (!rules.versions) {
-      // A release that does not know the switch exits at this entry, instead of continuing with the old version.
-      this.#leader.messages.useFormat(nowMs, firstFormatWith('versions'));
-    } else {
-      this.#leader.messages.prepareVersion(nowMs, this.agreement.next.nextVersion);
-    }
+    this.#leader.messages.prepareVersion(nowMs, this.agreement.next.nextVersion);
   }
 
   /** Applies an event to the switch. Announces a long pause before it, and reports a failure after it. */
@@ -276,6 +268,8 @@ export class Coordinator {
       this.#checkingAtMs = entry.nowMs;
     } else if (upgrade.phase === 'paused') {
       this.#decide(entry.nowMs);
+    } else if (isReplayOnly(upgrade.core.format) && (this.format.isOverdue || upgrade.awaitsRelease)) {
+      this.chooseFormat(entry);
     } else if (pending !== undefined && role.isMember) {
       const step = this.#nextStep(pending, entry);
       if (step !== undefined) {
@@ -299,10 +293,6 @@ export class Coordinator {
   /** The next trial needs room for the rows that are written during it. */
   get #maxRowsSinceDryRun(): number {
     return Math.min(MAX_ROWS_SINCE_DRY_RUN, maxWrittenRows(this.#p.upgrade.core.state.tableLimits) / 2);
-  }
-
-  #offerNewestFormat(nowMs: number): void {
-    this.#leader.messages.useFormat(nowMs, NEWEST_FORMAT);
   }
 
   #agreeOnImage(): void {
@@ -372,9 +362,7 @@ export class Coordinator {
       const isSame =
         dryRun !== undefined &&
         dryRun.deploy.hash === deploy?.hash &&
-        dryRun.deploy.dropUnusedFields === deploy.dropUnusedFields &&
-        // A dry run plans for the newest format.
-        this.#p.upgrade.core.rules.tablePlans;
+        dryRun.deploy.dropUnusedFields === deploy.dropUnusedFields;
       this.#dryRun = isSame ? undefined : dryRun;
       this.endTrial(isSame);
       this.#trial = new Trial(this.#p, this.#tables?.runner, deploy, position, isSame ? dryRun.trial : undefined);

@@ -2,7 +2,6 @@ import type { AeronError } from '../../../agrona/internal.ts';
 import { ClusterRole } from '../../../cluster/service/mod.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { firstFormatWith, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import type { LeaderMessages } from '../leader/leader-messages.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { isPortable } from '../machine/handlers.ts';
@@ -49,12 +48,10 @@ export class ImageInstall {
 
   /** On the leader: offers the first step. */
   begin(nowMs: number): void {
-    const { code, core, isNew } = this.#p.upgrade;
+    const { code, core } = this.#p.upgrade;
     const { file, isRecordOnly } = this.request;
     const { pending, lastId, files } = core.releases.table;
-    if (!core.rules.releases) {
-      this.#messages.useFormat(nowMs, isNew ? NEWEST_FORMAT : firstFormatWith('releases'));
-    } else if (file !== undefined && pending === undefined) {
+    if (file !== undefined && pending === undefined) {
       const length = !isRecordOnly && code.trustsLog && !files.has(file.hash) ? file.bytes.length : 0;
       this.#messages.releaseStep(nowMs, { kind: 'install', id: lastId + 1, hash: file.hash, length });
     }

@@ -1,7 +1,7 @@
 import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
 import { guarded, guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
-import { hashOf, isSupportedFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import { FIRST_FORMAT, hashOf, isSupportedFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
 import { lengthOfTables, type Page, refuseDeclarations } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
@@ -145,10 +145,10 @@ export class Switch {
     return this.#prepared?.next ?? INTERRUPTED;
   }
 
-  /** A log starts in format 1, and with the oldest version unless its first term names another one. */
+  /** A log starts in the first format, and with the oldest version unless its first term names another one. */
   startEmpty(): void {
     const oldest = versionsOf(this.#program).at(-1)!;
-    this.use(new ServiceCore(oldest, initialStateOf(oldest), this.#report, 1));
+    this.use(new ServiceCore(oldest, initialStateOf(oldest), this.#report, FIRST_FORMAT));
   }
 
   /**
@@ -292,9 +292,7 @@ export class Switch {
     }
     this.trial = undefined;
     return this.#announced(TRYING, deploy, () => {
-      // A deploy adopts the newest format before its switch.
-      const canFill = core.rules.tablePlans || deploy?.dryRun === true;
-      const planner = deploy && new TablePlanner(core, canFill, checked?.filled);
+      const planner = deploy && new TablePlanner(core, checked?.filled);
       const next = this.#migrate(deploy, planner, TRIAL_LOAD_MS);
       const failure = checkState(core, next, deploy, true, { planner });
       if (failure === undefined) {

@@ -47,15 +47,13 @@ export class TablePlanner implements TableWork {
   /** The trial itself fills nothing. */
   readonly filled: readonly string[] = [];
   readonly #core: ServiceCore;
-  readonly #canFill: boolean;
   /** The tables that no function of the state has changed. */
   readonly #untouched = new Map<string, TableChange>();
   readonly #lacking: Set<string>;
 
   /** @param lacking the tables in which an earlier trial has found a row without a default */
-  constructor(core: ServiceCore, canFill: boolean, lacking: readonly string[] = []) {
+  constructor(core: ServiceCore, lacking: readonly string[] = []) {
     this.#core = core;
-    this.#canFill = canFill;
     this.#lacking = new Set(lacking);
   }
 
@@ -102,7 +100,7 @@ export class TablePlanner implements TableWork {
   }
 
   #mayFill(field: string): boolean {
-    return this.#canFill && this.#untouched.get(field)?.converters.length === 0;
+    return this.#untouched.get(field)?.converters.length === 0;
   }
 
   #isEarly(field: string): boolean {

@@ -82,7 +82,7 @@ export class TablePreparation {
     if (failure !== undefined) {
       return { kind: 'end', id, failure };
     }
-    if (this.#isLogged && deploy.plan === undefined && plan.early.length + plan.filled.length > 0) {
+    if (deploy.plan === undefined && plan.early.length + plan.filled.length > 0) {
       return { kind: 'convert', id, plan };
     }
     const awaited = this.runner.conversions?.isReady === false ? ['the leader (99 %)'] : [];
@@ -98,16 +98,11 @@ export class TablePreparation {
     const tables = early.length === 1 ? `table '${early[0]}'` : `${early.length} tables`;
     const text = `Converting ${tables} on ${members.join(' and ')}. Calls continue.`;
     this.#progressMs ??= nowMs;
-    if (!this.#isLogged || text === deploy.progress || nowMs - this.#progressMs < PROGRESS_INTERVAL_MS) {
+    if (text === deploy.progress || nowMs - this.#progressMs < PROGRESS_INTERVAL_MS) {
       return undefined;
     }
     this.#progressMs = nowMs;
     return { kind: 'progress', id: deploy.id, text };
-  }
-
-  /** In an earlier format, only the leader converts early. */
-  get #isLogged(): boolean {
-    return this.#p.upgrade.core.rules.tablePlans;
   }
 
   /** The deploy whose tables all members are to convert now. */
