@@ -1,49 +1,32 @@
-/** The decoded text of a file that was written by hand, and its encoding. */
-export interface FileText {
-  readonly text: string;
-  /** The encoding's label for `TextDecoder`: 'utf-8', 'utf-16le', 'windows-1252'. */
-  readonly encoding: string;
-}
+import { AeronError } from '../platform/mod.ts';
 
-/** The characters of windows-1252 from 0x80 to 0x9f, where ISO 8859-1 has control characters. */
-const WINDOWS_1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
+/** Decodes a whole file, or with `stream` a chunk that more will follow. @throws AeronError CONFIGURATION */
+export type FileDecoder = (bytes?: Uint8Array, options?: { readonly stream: boolean }) => string;
 
 /**
- * Decodes a file as editors save it: in the encoding of its byte order mark, in UTF-16 without one, or in the declared
- * encoding. Invalid UTF-8 is read as windows-1252, which includes ISO 8859-1.
- * @param declared the encoding that the file declares
- * @throws RangeError for an encoding that the platform does not support
+ * Returns the decoder for one text file, which drops a byte order mark.
+ * @param name what errors call the file
+ * @param encoding the encoding that the file declares
+ * @throws RangeError for an unknown encoding
  */
-export function decodeFileText(content: Uint8Array, declared = 'utf-8'): FileText {
-  const unicode = unicodeOf(content);
-  const encoding = new TextDecoder(unicode ?? declared).encoding;
-  // A declaration that was readable byte by byte proves that the file is not in UTF-16.
-  const likely = unicode === undefined && encoding.startsWith('utf-16') ? 'utf-8' : encoding;
-  try {
-    return decode(content, likely, likely === 'utf-8');
-  } catch {
-    return decode(content, 'windows-1252', false);
-  }
-}
-
-function decode(content: Uint8Array, encoding: string, fatal: boolean): FileText {
-  const text = new TextDecoder(encoding, { fatal }).decode(content);
-  return {
-    text:
-      encoding === 'windows-1252'
-        ? text.replace(/[\x80-\x9f]/g, (code) => WINDOWS_1252[code.charCodeAt(0) - 0x80]!)
-        : text,
-    encoding,
+export function fileDecoder(name: string, encoding: string = 'UTF-8'): FileDecoder {
+  const decoder = new TextDecoder(encoding, { fatal: true });
+  const notText = (): AeronError =>
+    new AeronError(
+      'CONFIGURATION',
+      `${name} is not ${encoding} text. Save it as ${encoding}, or convert it, as in: iconv -f windows-1252 -t ${encoding} (or -f UTF-16)`,
+    );
+  return (bytes, options) => {
+    let text: string;
+    try {
+      text = decoder.decode(bytes, options);
+    } catch {
+      throw notText();
+    }
+    // Zeros are valid, but no text file has them.
+    if (text.includes('\0')) {
+      throw notText();
+    }
+    return text;
   };
-}
-
-/** Returns the encoding indicated by the first bytes: a byte order mark, or an ASCII character of two bytes. */
-function unicodeOf([first, second, third]: Uint8Array): string | undefined {
-  if (first === 0xef && second === 0xbb && third === 0xbf) {
-    return 'utf-8';
-  }
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
-    return 'utf-16le';
-  }
-  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : undefined;
 }

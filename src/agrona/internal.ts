@@ -61,7 +61,7 @@ export * as ErrorLogReader from './errors/error-log-reader.ts';
 export { formatError, messageOf, withoutNumbers } from './errors/format-error.ts';
 export { describeLine, LOG_LEVELS, logLevelOf } from './errors/log-lines.ts';
 export { printable, printableLines } from './errors/printable.ts';
-export { decodeFileText } from './file-text.ts';
+export { fileDecoder } from './file-text.ts';
 export { ComponentMarkFile, type OpenMarkFile, readMarkFileHeader } from './files/component-mark-file.ts';
 export { makeDurableDirectories } from './files/durable-directories.ts';
 export { ACTIVATION_IN_PROGRESS_TIMESTAMP, MarkFile } from './files/mark-file.ts';

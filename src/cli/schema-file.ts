@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { decodeFileText } from '../agrona/internal.ts';
+import { fileDecoder } from '../agrona/internal.ts';
 import { parseSchema, SbeError, type Schema } from '../sbe/mod.ts';
 import { UsageError } from './arguments.ts';
 
@@ -28,20 +28,10 @@ function readSchema(path: string): string {
     if (!file.isFile() || file.size > MAX_FILE_LENGTH) {
       throw new Error(file.isFile() ? `it has more than ${MAX_FILE_LENGTH} bytes` : 'it is not a file');
     }
-    return textOf(path, readFileSync(path));
+    const content = readFileSync(path);
+    const [, declared] = XML_ENCODING.exec(content.toString('latin1', 0, 200)) ?? [];
+    return fileDecoder('it', declared)(content);
   } catch (error) {
     throw new UsageError(`cannot read ${path}: ${(error as Error).message}`);
   }
-}
-
-/** Decodes a schema with the encoding in its XML declaration. Prints a warning if that is obviously wrong. */
-function textOf(path: string, content: Uint8Array): string {
-  const [, declared] = XML_ENCODING.exec(new TextDecoder('latin1').decode(content.subarray(0, 200))) ?? [];
-  const { text, encoding } = decodeFileText(content, declared);
-  if (encoding === 'windows-1252' && /^(utf-?8)?$/i.test(declared ?? '')) {
-    console.error(
-      `WARNING: ${path} is not in UTF-8, and is read as windows-1252; declare its encoding, or save it as UTF-8`,
-    );
-  }
-  return text;
 }

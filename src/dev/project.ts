@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { decodeFileText, messageOf } from '../agrona/internal.ts';
+import { fileDecoder, messageOf } from '../agrona/internal.ts';
 import { ownDirectory } from '../launch/internal.ts';
 import { CredentialFolder, packageRootOf } from '../operations/internal.ts';
 import { AeronError } from '../platform/mod.ts';
@@ -115,7 +115,7 @@ function definingFiles(directory: string): string[] {
 
 function readJson<Content>(path: string): Content | undefined {
   try {
-    return existsSync(path) ? JSON.parse(decodeFileText(readFileSync(path)).text) : undefined;
+    return existsSync(path) ? JSON.parse(fileDecoder('it')(readFileSync(path))) : undefined;
   } catch (cause) {
     throw new AeronError('CONFIGURATION', `${path} cannot be read: ${messageOf(cause)}`, { cause });
   }

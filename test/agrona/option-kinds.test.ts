@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
-  decodeFileText,
   describeOption,
   didYouMean,
   findOption,
@@ -177,25 +176,6 @@ describe('an option', () => {
 });
 
 describe('a file with options', () => {
-  it('has the encoding that its first bytes show, or else the one that it declares', () => {
-    const cases = [
-      ['efbbbfc3a4', 'latin1', 'ä', 'utf-8'],
-      ['efbb41', 'latin1', 'ï»A', 'windows-1252'],
-      ['c3bbbf', 'iso-8859-15', 'Ã»¿', 'iso-8859-15'],
-      ['fffe4100', 'utf-8', 'A', 'utf-16le'],
-      ['4100', 'utf-8', 'A', 'utf-16le'],
-      ['feff0041', 'utf-8', 'A', 'utf-16be'],
-      ['0041', 'utf-8', 'A', 'utf-16be'],
-      ['0000', 'utf-8', '\0\0', 'utf-8'],
-      ['c280', 'utf-16', '\x80', 'utf-8'],
-      ['ff809f', 'utf-8', 'ÿ€Ÿ', 'windows-1252'],
-      ['fe41', 'utf-8', 'þA', 'windows-1252'],
-    ] as const;
-    for (const [hex, declared, text, encoding] of cases) {
-      assert.deepEqual(decodeFileText(Buffer.from(hex, 'hex'), declared), { text, encoding });
-    }
-  });
-
   it('has the escapes of Java, and a wrong line is quoted up to 60 characters', () => {
     assert.deepEqual([...parseProperties('a=\\t\\n\\r\\f\\\\\\\nb')], [['a', '\t\n\r\f\\b']]);
     const line = 'export aeron.dir='.padEnd(60, 'x');

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import {
   AeronError,
@@ -27,14 +28,9 @@ function refusal(action: () => unknown): string {
 }
 
 describe('a properties file', () => {
-  const littleEndian = Buffer.from(TEXT, 'utf16le');
   const forms: Readonly<Record<string, Uint8Array>> = {
     'in UTF-8': Buffer.from(TEXT),
     'in UTF-8 with a byte order mark': Buffer.from(`\ufeff${TEXT}`),
-    'in UTF-16 with a byte order mark': Buffer.from(`\ufeff${TEXT}`, 'utf16le'),
-    'in UTF-16 without a byte order mark': littleEndian,
-    'in big-endian UTF-16': Buffer.from(littleEndian).swap16(),
-    'in ISO 8859-1, like those of Java': Buffer.from(TEXT, 'latin1'),
     'with Windows line ends': Buffer.from(TEXT.replaceAll('\n', '\r\n')),
     'with blanks at the ends of lines': Buffer.from(TEXT.replaceAll('\n', ' \t\n')),
     'with quotes around values': Buffer.from(TEXT.replace('/data/münchen', '"/data/münchen"').replace('8k', "'8k'")),
@@ -45,6 +41,27 @@ describe('a properties file', () => {
       assert.deepEqual([...parsePropertiesFile(content)], CLEAN);
     });
   }
+
+  for (const [form, content, encoding] of [
+    ['UTF-16 with a byte order mark', Buffer.from(`\ufeff${TEXT}`, 'utf16le'), 'UTF-16'],
+    ['ISO 8859-1', Buffer.from(TEXT, 'latin1'), 'windows-1252'],
+  ] as const) {
+    it(`in ${form} is refused, and is read after the advised conversion`, {
+      skip: process.platform === 'win32',
+    }, () => {
+      const message = refusal(() => parsePropertiesFile(content));
+      assert.match(message, new RegExp(`is not UTF-8 text.* iconv .*-f ${encoding}`));
+      const converted = execFileSync('iconv', ['-f', encoding, '-t', 'UTF-8'], { input: content });
+      assert.deepEqual([...parsePropertiesFile(converted)], CLEAN);
+    });
+  }
+
+  it('in UTF-16 without a byte order mark is refused, although its bytes are valid UTF-8', () => {
+    assert.match(
+      refusal(() => parsePropertiesFile(Buffer.from('aeron.dir=/data', 'utf16le'))),
+      /is not UTF-8 text/,
+    );
+  });
 
   it('in another format is refused with an error that shows the line', () => {
     for (const [text, line] of [

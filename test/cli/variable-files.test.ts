@@ -9,23 +9,36 @@ import { Shell } from './shell.ts';
 
 const TEXT = 'TOKEN=é\n';
 const FILES: Readonly<Record<string, Buffer>> = {
-  'UTF-8 with a byte order mark': Buffer.from(`\ufeff${TEXT}`),
   'UTF-16LE': Buffer.from(`\ufeff${TEXT}`, 'utf16le'),
   'UTF-16BE': Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16(),
   'windows-1252': Buffer.from(TEXT, 'latin1'),
 };
+const PATH = 'credentials/env/production/member.env';
+
+async function projectWith(context: TestContext, content: Buffer): Promise<Shell> {
+  const shell = new Shell(context);
+  const member = { command: 'node server.js', secrets: ['TOKEN'] };
+  shell.write('package.json', JSON.stringify({ name: 'shop', aeron: { processes: { member } } }));
+  shell.enter('.');
+  await shell.lines('credentials init');
+  shell.write(PATH, content);
+  return shell;
+}
+
+it('aeron target add drops the byte order mark of a file of variables', async (context) => {
+  const shell = await projectWith(context, Buffer.from(`\ufeff${TEXT}`));
+  await shell.lines('target add production 127.0.0.1:9000');
+  assert.equal(readFileSync(PATH, 'utf8'), TEXT);
+});
 
 for (const [encoding, content] of Object.entries(FILES)) {
-  it(`aeron target add converts a complete file of variables from ${encoding} to plain UTF-8`, async (context) => {
-    const shell = new Shell(context);
-    const path = 'credentials/env/production/member.env';
-    const member = { command: 'node server.js', secrets: ['TOKEN'] };
-    shell.write('package.json', JSON.stringify({ name: 'shop', aeron: { processes: { member } } }));
-    shell.enter('.');
-    await shell.lines('credentials init');
-    shell.write(path, content);
-    await shell.lines('target add production 127.0.0.1:9000');
-    assert.equal(readFileSync(path, 'utf8'), TEXT);
+  it(`aeron target add refuses a file of variables in ${encoding}, and keeps it`, async (context) => {
+    const shell = await projectWith(context, content);
+    assert.match(
+      (await shell.run('target add production 127.0.0.1:9000')).join(),
+      /^1,.*member\.env is not UTF-8 text/s,
+    );
+    assert.deepEqual(readFileSync(PATH), content);
   });
 }
 

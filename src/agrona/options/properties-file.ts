@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { printable } from '../errors/printable.ts';
-import { decodeFileText } from '../file-text.ts';
+import { fileDecoder } from '../file-text.ts';
 
 /**
  * A line that is probably meant to set an option, but has a prefix that properties files do not allow: `export`, Java's
@@ -21,14 +21,14 @@ export function parseProperties(text: string): Map<string, string> {
 }
 
 /**
- * Returns the properties of a file that was written by hand: in any common encoding, and with optional spaces or quotes
+ * Returns the properties of a file that was written by hand: in UTF-8, and with optional spaces or quotes
  * around values.
  * @throws AeronError CONFIGURATION with the first line that seems to set an option in another format
  */
 export function parsePropertiesFile(content: Uint8Array): Map<string, string> {
   const properties = new Map<string, string>();
   let section: LogicalLine | undefined;
-  for (const line of logicalLines(decodeFileText(content).text)) {
+  for (const line of logicalLines(fileDecoder('it')(content))) {
     const [name, value] = entryOf(line.text);
     if (MISTAKEN_LINE.test(line.text)) {
       throw otherFormat(line);

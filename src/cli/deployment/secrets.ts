@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { decodeFileText } from '../../agrona/internal.ts';
+import { fileDecoder } from '../../agrona/internal.ts';
 import { CredentialFolder } from '../../operations/internal.ts';
 import { makePrivateDirectory, writePrivateFile } from '../../platform/native/internal.ts';
 import { UsageError } from '../arguments.ts';
@@ -58,7 +58,7 @@ function createKey(keys: CredentialFolder, { name, role }: Process): string[] {
 
 function writeVariables(path: string, { name, secrets }: Process): string {
   const initial = `# Variables of the ${name}, as NAME=value without quotes.\n${name === 'backup' ? STORE_VARIABLES : ''}`;
-  const before = existsSync(path) ? decodeFileText(readFileSync(path)).text : initial;
+  const before = existsSync(path) ? fileDecoder(path)(readFileSync(path)) : initial;
   const added = secrets
     .filter((secret) => !variableLinesOf(before).some((line) => line.name === secret))
     .map((secret) => `${secret}=${randomBytes(32).toString('hex')}\n`);
@@ -66,7 +66,7 @@ function writeVariables(path: string, { name, secrets }: Process): string {
   if (!existsSync(path)) {
     writePrivateFile(path, text);
   } else if (!readFileSync(path).equals(Buffer.from(text))) {
-    // Also if only the encoding differs: deployments need plain UTF-8.
+    // Also to drop a byte order mark.
     writeFileSync(path, text);
   }
   return text;

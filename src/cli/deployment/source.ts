@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { decodeFileText } from '../../agrona/internal.ts';
+import { fileDecoder } from '../../agrona/internal.ts';
 import {
   buildArtifact,
   nodeVersionsOfImage,
@@ -90,7 +90,7 @@ function secretsOf(root: string, { keyFolder, variableFolder }: Plan, { name }: 
 }
 
 function readVariables(root: string, path: string): Record<string, string> {
-  const lines = variableLinesOf(decodeFileText(readSecret(root, path)).text);
+  const lines = variableLinesOf(fileDecoder(path)(readSecret(root, path)));
   const invalid = lines.find(({ value }) => !VALUE.test(value));
   if (invalid !== undefined) {
     throw new UsageError(

@@ -12,7 +12,7 @@ import {
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { decodeFileText } from '../../agrona/internal.ts';
+import { fileDecoder } from '../../agrona/internal.ts';
 import { CredentialFolder } from '../../operations/internal.ts';
 import { type CommandLine, UsageError } from '../arguments.ts';
 
@@ -154,7 +154,7 @@ function isOfRegistry(home: string): boolean {
     .map((project) => join(project, 'package.json'))
     .find((path) => existsSync(path));
   const { dependencies, devDependencies } = (
-    manifest === undefined ? {} : JSON.parse(decodeFileText(readFileSync(manifest)).text)
+    manifest === undefined ? {} : JSON.parse(fileDecoder(manifest)(readFileSync(manifest)))
   ) as Partial<Manifest>;
   return !/\/|\.tgz$|^(file|link|workspace):/.test({ ...devDependencies, ...dependencies }['aeron-ts'] ?? '');
 }

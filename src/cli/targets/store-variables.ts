@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { decodeFileText } from '../../agrona/internal.ts';
+import { fileDecoder } from '../../agrona/internal.ts';
 import type { Target } from '../arguments.ts';
 import { variableLinesOf, variablesOf, warnOfComments } from '../deployment/variables.ts';
 
@@ -32,7 +32,7 @@ function readVariables({
   credentials = join(root, 'credentials/operator.key'),
 }: Target): NodeJS.ProcessEnv {
   const path = join(dirname(credentials), 'env', name, 'backup.env');
-  const text = existsSync(path) ? decodeFileText(readFileSync(path)).text : '';
+  const text = existsSync(path) ? fileDecoder(path)(readFileSync(path)) : '';
   const lines = variableLinesOf(text).filter((line) => line.name.startsWith('AWS_') && line.value !== '');
   warnOfComments(lines, path);
   return variablesOf(lines);

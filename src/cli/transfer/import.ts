@@ -33,6 +33,8 @@ type Line = AdminLine<{
   again: boolean;
 }>;
 
+import { EncodingError } from './text-file.ts';
+
 const CHUNK_LENGTH = 64 * 1024;
 
 /** `aeron import <table> <file>`. */
@@ -70,7 +72,11 @@ export async function importTable(line: Line): Promise<number> {
       }
     },
   };
-  return await (line.flags.replace ? replace(options, line, progress, signal) : insert(options, line, progress));
+  try {
+    return await (line.flags.replace ? replace(options, line, progress, signal) : insert(options, line, progress));
+  } catch (error) {
+    throw error instanceof EncodingError ? new UsageError(`${path}, ${error.message}`) : error;
+  }
 }
 
 async function insert(options: ImportOptions, { flags }: Line, progress: TransferProgress): Promise<number> {

@@ -1,4 +1,4 @@
-import { printable } from '../../agrona/internal.ts';
+import { fileDecoder, messageOf, printable } from '../../agrona/internal.ts';
 import type { Cells, FileTraits } from '../../kit/transfer/mod.ts';
 import { UsageError } from '../arguments.ts';
 
@@ -23,30 +23,35 @@ export class LineError extends UsageError {
   }
 }
 
+export class EncodingError extends LineError {}
+
 export function countLineBreaks(text: string): number {
   return text.match(LINE_BREAK)?.length ?? 0;
 }
 
 /**
- * Decodes UTF-8 or UTF-16, and yields pieces. Those of CSV consist of whole lines.
- * @throws LineError
+ * Decodes UTF-8, and yields pieces. Those of CSV consist of whole lines.
+ * @throws LineError, EncodingError
  */
 export async function* textOf(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   traits: FileTraits,
 ): AsyncGenerator<string> {
-  let decode: ((chunk?: Uint8Array) => string) | undefined;
+  const decoder = fileDecoder('the file');
   let line = 1;
   let rest = '';
-  const notText = (before: string): LineError =>
-    new LineError(
-      line + countLineBreaks(rest + before),
-      'this is not UTF-8 or UTF-16 text. Save the file as "CSV UTF-8", or convert it, as in: iconv -f windows-1252 -t utf-8. ' +
-        "For a blob of SQLite, select nullif(quote(column), 'NULL')",
-    );
+  const decode = (chunk?: Uint8Array): string => {
+    try {
+      return decoder(chunk, { stream: chunk !== undefined });
+    } catch (error) {
+      throw new EncodingError(
+        line + countLineBreaks(rest + validStartOf(chunk)),
+        `${messageOf(error)}. In a spreadsheet, choose "CSV UTF-8". For a blob of SQLite, select nullif(quote(column), 'NULL')`,
+      );
+    }
+  };
   for await (const chunk of chunks) {
-    traits.hasByteOrderMark ??= /^(?:239,187|255,254|254,255)$/.test(chunk.subarray(0, 2).join());
-    decode ??= decoderFor(chunk, notText);
+    traits.hasByteOrderMark ??= chunk[0] === 0xef && chunk[1] === 0xbb;
     const text = rest + decode(chunk);
     // A final \r may be the first half of \r\n.
     const end = traits.isJson
@@ -60,25 +65,10 @@ export async function* textOf(
       throw new LineError(line, `it has more than ${MAX_ROW_TEXT} characters; put each row on a line of its own`);
     }
   }
-  yield rest + (decode?.() ?? '');
+  yield rest + decode();
 }
 
-function decoderFor([first, second]: Uint8Array, notText: (before: string) => Error): (chunk?: Uint8Array) => string {
-  const isLittle = (first === 0xff && second === 0xfe) || second === 0;
-  const encoding = isLittle ? 'utf-16le' : (first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8';
-  // The strict one does not say where it failed.
-  const [strict, lenient] = [new TextDecoder(encoding, { fatal: true }), new TextDecoder(encoding)];
-  return (chunk) => {
-    const options = { stream: chunk !== undefined };
-    const text = lenient.decode(chunk, options);
-    try {
-      strict.decode(chunk, options);
-    } catch {
-      throw notText(text.split('\ufffd', 1)[0]!);
-    }
-    if (text.includes('\0')) {
-      throw notText(text.split('\0', 1)[0]!);
-    }
-    return text;
-  };
+/** Locates an error, which the decoder does not. A chunk may begin within a character. */
+function validStartOf(chunk: Uint8Array = new Uint8Array()): string {
+  return /^\ufffd{0,3}[^\ufffd\0]*/.exec(Buffer.from(chunk).toString())![0];
 }

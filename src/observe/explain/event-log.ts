@@ -1,4 +1,4 @@
-import { decodeFileText, formatSize, MIB } from '../../agrona/internal.ts';
+import { formatSize, MIB } from '../../agrona/internal.ts';
 import { type Platform, PlatformError } from '../../platform/mod.ts';
 
 const MAX_LENGTH = 256 * MIB;
@@ -81,7 +81,8 @@ export function readEventLog(platform: Platform, path: string): LogLine[] {
       `${path} has ${formatSize(length)}, and ${formatSize(MAX_LENGTH)} can be read: make a file of its last lines with tail`,
     );
   }
-  return parseEventLog(path, decodeFileText(platform.files.readWhole(path)).text);
+  // A crash can leave any bytes at the end of a log.
+  return parseEventLog(path, new TextDecoder().decode(platform.files.readWhole(path)));
 }
 
 export function parseEventLog(path: string, content: string): LogLine[] {

@@ -20,8 +20,7 @@ describe('An imported file', () => {
     'a space after each comma': FILE.replaceAll(',', ', '),
     semicolons: SEMICOLONS,
     'a byte order mark': `\ufeff${FILE}`,
-    'UTF-16 and tabs': Buffer.from(`\ufeff${FILE.replaceAll(',', '\t')}`, 'utf16le'),
-    'UTF-16BE without a mark': Buffer.from(FILE, 'utf16le').swap16(),
+    tabs: FILE.replaceAll(',', '\t'),
     CRLF: FILE.replaceAll('\n', '\r\n'),
     CR: FILE.replaceAll('\n', '\r').trim(),
     'empty rows': FILE.replaceAll('\n', '\n\n,,,,\n'),
@@ -38,7 +37,10 @@ describe('An imported file', () => {
   }
 
   for (const [file, message] of [
-    [Buffer.from(FILE, 'latin1'), /line 2: this is not UTF-8.*windows-1252/],
+    [Buffer.from(FILE, 'latin1'), /line 2: the file is not UTF-8.*windows-1252/],
+    [Buffer.from(`\ufeff${FILE}`, 'utf16le'), /line 1: the file is not UTF-8.*UTF-16/],
+    [Buffer.from(FILE, 'utf16le').swap16(), /line 1: the file is not UTF-8 text/],
+    [Buffer.concat([Buffer.from(FILE), Buffer.of(0xc3)]), /line 4: the file is not UTF-8/],
     ['', /line 1: there is no header/],
     [FILE.replace(HEADER, ''), /line 1: there is no header with the key \(id\)/],
     [FILE.replace('paid', 'price'), /line 1: two columns are named 'price'/],
