@@ -125,7 +125,7 @@ const consolePage = {
 const browserClient = {
   input: { 'kit-browser': 'src/kit/remote/mod.ts' },
   platform: 'browser',
-  transform: { target: 'es2022' },
+  transform: { target: 'es2025' },
   treeshake: { moduleSideEffects: false },
   output: { dir: 'build/dist' },
   logLevel: 'warn',

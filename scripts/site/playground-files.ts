@@ -172,7 +172,7 @@ export async function playgroundFiles(): Promise<Files> {
     EXAMPLE_SOURCE: JSON.stringify(exampleSource()),
     EXAMPLE_SCRIPT: JSON.stringify(stripTypes(exampleSource())),
   };
-  const transform = { define, target: 'es2022' };
+  const transform = { define, target: 'es2025' };
   const treeshake = { moduleSideEffects: false, manualPureFunctions: ['defineEvents'] };
   const [page, worker, stripper] = await Promise.all([
     bundle({ input: join(PAGE, 'main.tsx'), transform, tsconfig: join(PAGE, 'tsconfig.json') }),

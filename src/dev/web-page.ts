@@ -50,7 +50,7 @@ export class WebPage {
         outdir: directory,
         allowOverwrite: true, // Nothing is written.
         format: 'esm',
-        target: 'es2022',
+        target: 'es2025',
         jsx: 'automatic',
         sourcemap: true,
         loader: Object.fromEntries(Object.keys(ASSET_TYPES).map((extension) => [extension, 'dataurl'])),

@@ -170,7 +170,7 @@ function lateExportsOf({ node, commonJs }: Statement): string[] {
 
 /** Returns the offset at which an ES module reads a named import from a CommonJS module. */
 function importOf({ code }: Output, name: string): number | undefined {
-  return new RegExp(`\\bimport_[\\w$]+\\.${name.replaceAll('$', '\\$&')}(?![\\w$])`).exec(code)?.index;
+  return new RegExp(`\\bimport_[\\w$]+\\.${RegExp.escape(name)}(?![\\w$])`).exec(code)?.index;
 }
 
 function resolved(specifier: string, from: string): string | undefined {

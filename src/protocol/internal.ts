@@ -95,7 +95,7 @@ export {
   readCredentials,
 } from './security/credentials.ts';
 export { asciiOf, containsKey } from './security/key-text.ts';
-export { Keyring, toHex } from './security/keyring.ts';
+export { Keyring } from './security/keyring.ts';
 export { isSealed, OVERHEAD as ENCRYPTION_OVERHEAD, PacketCipher } from './security/packets.ts';
 export { NO_DATAGRAM, SealedSocket } from './security/sealed-socket.ts';
 export {

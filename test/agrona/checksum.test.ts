@@ -63,6 +63,20 @@ describe('checksums', () => {
     );
   });
 
+  it('are the same for long ranges, which the runtime computes', () => {
+    const bytes = Uint8Array.from({ length: 10_000 }, (_, i) => (i * i) >> 3);
+    const buffer = within({ bytes, offset: 3 });
+    for (const [checksum, polynomial] of [
+      [crc32(), 0xedb8_8320],
+      [crc32c(), 0x82f6_3b78],
+    ] as const) {
+      for (const first of [0, 1, 2, 3, 4095, 4096, 9999]) {
+        const previous = checksum.compute(buffer, 3, first);
+        assert.equal(checksum.compute(buffer, 3 + first, bytes.length - first, previous), slowCrc(polynomial, bytes));
+      }
+    }
+  });
+
   it('refuse ranges beyond the buffer', () => {
     throwsCode(() => crc32().compute(AtomicBuffer.allocate(16), 8, 16), 'OUT_OF_BOUNDS');
   });

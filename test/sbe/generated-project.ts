@@ -8,7 +8,7 @@ import { ROOT, tool } from '../../scripts/run.ts';
 import type { Module } from './by-schema.ts';
 
 /** The compiler options of a typical new project. */
-const OPTIONS = { strict: true, target: 'es2022', module: 'nodenext' };
+const OPTIONS = { strict: true, target: 'esnext', module: 'nodenext' };
 
 /** An ordinary project outside this one that depends on aeron-ts and contains generated code. */
 export class GeneratedProject {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { nativePlatform } from '../../src/platform/native/mod.ts';
-import { PacketCipher, toHex } from '../../src/protocol/internal.ts';
+import { PacketCipher } from '../../src/protocol/internal.ts';
 import { initiate, readInitiation } from '../../src/protocol/security/noise.ts';
 import { counterOf } from '../../src/protocol/security/packets.ts';
 import { cryptography as portable } from './keys.ts';
@@ -52,18 +52,24 @@ for (const [name, cryptography] of [
         hex(FIRST[0]),
       );
       const read = readInitiation(cryptography, PROLOGUE, own, first.message)!;
-      assert.deepEqual([read.payload, first.message].map(toHex), FIRST);
+      assert.deepEqual(
+        [read.payload, first.message].map((it) => it.toHex()),
+        FIRST,
+      );
       const responder = read.respond(cryptography.keyPair(RESPONDER_EPHEMERAL), PSK, hex(SECOND[0]));
       assert.equal(first.finish(responder.message, new Uint8Array(32)), undefined);
       const initiator = first.finish(responder.message, PSK)!;
-      assert.deepEqual([initiator.payload, responder.message].map(toHex), SECOND);
+      assert.deepEqual(
+        [initiator.payload, responder.message].map((it) => it.toHex()),
+        SECOND,
+      );
       TRANSPORT.forEach(([payload, ciphertext], i) => {
         const [{ sendKey }, { receiveKey }] = i % 2 === 0 ? [initiator, responder] : [responder, initiator];
         new Uint8Array(plain.arrayBuffer).set(hex(payload));
         const length = cipher.seal({ sendKey, remoteIndex: 1 }, 0, i >> 1, plain, 0, payload.length / 2, 0);
-        assert.equal(toHex(cipher.buffer.u8.subarray(16, length)), ciphertext);
+        assert.equal(cipher.buffer.u8.subarray(16, length).toHex(), ciphertext);
         assert(cipher.open(receiveKey, cipher.memory, cipher.buffer, 0, length));
-        assert.equal(toHex(cipher.buffer.u8.subarray(0, payload.length / 2)), payload);
+        assert.equal(cipher.buffer.u8.subarray(0, payload.length / 2).toHex(), payload);
       });
     });
 

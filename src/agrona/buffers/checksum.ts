@@ -15,12 +15,23 @@ export interface Checksum {
 /** The number of bytes that the loop processes in each step, with one table for each of them. */
 const SLICES = 8;
 
+/** From this length on, the runtime's function repays its call and the view that it needs. */
+const MIN_NATIVE_LENGTH = 4096;
+
+type NativeCrc = (bytes: Uint8Array, previous: number) => number;
+interface Runtime {
+  readonly process?: { getBuiltinModule?(name: string): Partial<Record<'crc32' | 'crc32c', NativeCrc>> };
+}
+
+/** Browsers have neither function, and Bun and Deno lack `crc32c`. */
+const zlib = (globalThis as Runtime).process?.getBuiltinModule?.('node:zlib');
+
 /** The polynomials, with reflected bits. */
 const CRC_32_POLYNOMIAL = 0xedb8_8320;
 const CRC_32C_POLYNOMIAL = 0x82f6_3b78;
 
-const CRC_32 = createCrc('CRC-32', CRC_32_POLYNOMIAL);
-const CRC_32C = createCrc('CRC-32C', CRC_32C_POLYNOMIAL);
+const CRC_32 = createCrc('CRC-32', CRC_32_POLYNOMIAL, zlib?.crc32);
+const CRC_32C = createCrc('CRC-32C', CRC_32C_POLYNOMIAL, zlib?.crc32c);
 
 /** Returns the checksum that zlib and Ethernet use. */
 export function crc32(): Checksum {
@@ -51,12 +62,15 @@ export function newChecksum(name: string): Checksum {
   }
 }
 
-function createCrc(name: string, polynomial: number): Checksum {
+function createCrc(name: string, polynomial: number, native: NativeCrc | undefined): Checksum {
   const table = createTables(polynomial);
   return {
     name,
     compute(buffer, offset, length, previous = 0) {
       buffer.boundsCheck(offset, length);
+      if (length >= MIN_NATIVE_LENGTH && native !== undefined) {
+        return native(buffer.u8.subarray(offset, offset + length), previous >>> 0) | 0;
+      }
       return (offset & 3) === 0
         ? computeByWords(table, buffer, offset, length, ~previous)
         : ~continueByBytes(table, ~previous, buffer.u8, offset, offset + length);

@@ -1,14 +1,13 @@
 import { readSync } from 'node:fs';
+import { styleText } from 'node:util';
 
-const BOLD = '\u001b[1m';
-const NORMAL = '\u001b[22m';
 const HOME = '\u001b[H';
 const CLEAR_LINE = '\u001b[K';
 const CLEAR_BELOW = '\u001b[J';
 
 /** Highlights a text if the terminal supports colours. NO_COLOR disables it. */
 export function emphasised(text: string): string {
-  return process.stdout.isTTY && process.stdout.hasColors() ? `${BOLD}${text}${NORMAL}` : text;
+  return process.stdout.isTTY && process.stdout.hasColors() ? styleText('bold', text, { validateStream: false }) : text;
 }
 
 /** Wraps a text at word boundaries to the width of the terminal, minus `indentation`. */

@@ -234,10 +234,7 @@ export class Sessions {
   }
 
   async #open(signal: AbortSignal, memberId?: number): Promise<Opened> {
-    let fail!: (reason: unknown) => void;
-    const failed = new Promise<unknown>((resolve) => {
-      fail = resolve;
-    });
+    const { promise: failed, resolve: fail } = Promise.withResolvers<unknown>();
     const onMessage: OnMessage = (_sessionId, _timestamp, buffer, offset, length) => {
       this.#unavailable = undefined;
       try {

@@ -26,7 +26,7 @@ import {
 import { arrayIndexIn, setProperty } from './keys.ts';
 import { emptyLayout, MAX_LAYOUT_LENGTH } from './layout.ts';
 import { type LogRules, NEWEST_LOG_RULES } from './log-format.ts';
-import { decodeWtf8, encodeWtf8, isWellFormed } from './wtf8.ts';
+import { decodeWtf8, encodeWtf8 } from './wtf8.ts';
 
 /** The maximum length of the strings that are cached. */
 const SHORT = 12;
@@ -496,7 +496,7 @@ function readIllFormedText(head: number): string {
   }
   const text = decodeWtf8(encoded);
   const again = encodeWtf8(text);
-  if (isWellFormed(text) || again.length !== encoded.length || again.some((byte, index) => byte !== encoded[index])) {
+  if (text.isWellFormed() || again.length !== encoded.length || again.some((byte, index) => byte !== encoded[index])) {
     throw malformed('has wrong text before');
   }
   return text;

@@ -25,7 +25,7 @@ import { checkBigint, checkDepth, elementAt, kindOf, misplacedTable, notPlain, p
 import { explained, keyStep, NotPlain, propertyStep, valueStep, within } from './not-plain.ts';
 import { shortLivedCopy } from './short-lived.ts';
 import { endOfFrozen, MIN_STORED_ROWS, type StoredRow, storedRowsOf } from './stored-rows.ts';
-import { encodeWtf8, isWellFormed } from './wtf8.ts';
+import { encodeWtf8 } from './wtf8.ts';
 
 const INITIAL_LENGTH = 4096;
 /** Buffers larger than this are released after use. */
@@ -490,7 +490,7 @@ function writeShortAscii(text: string, length: number): boolean {
 }
 
 function writeLongText(text: string): void {
-  if (!isWellFormed(text)) {
+  if (!text.isWellFormed()) {
     writeHead(TAG, TAG_WTF8);
     writeBytes(encodeWtf8(text));
     return;

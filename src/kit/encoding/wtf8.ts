@@ -34,8 +34,3 @@ export function decodeWtf8(bytes: Uint8Array): string {
   }
   return text;
 }
-
-/** Whether UTF-8 can represent the string. */
-export function isWellFormed(text: string): boolean {
-  return !/\p{Surrogate}/u.test(text);
-}

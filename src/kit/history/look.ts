@@ -156,7 +156,7 @@ function* matchingKeys(
   if (exact !== undefined && offset === 0) {
     yield [0, exact];
   }
-  const pattern = new RegExp(search.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'), 'i');
+  const pattern = new RegExp(RegExp.escape(search), 'i');
   let place = exact === undefined ? 0 : 1;
   for (const key of values.keys(container)) {
     if (place >= offset && (search === '' || (key !== exact && key !== OBJECT_KEYS && pattern.test(String(key))))) {

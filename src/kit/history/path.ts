@@ -104,16 +104,12 @@ export function literalOf(value: unknown): string {
     return `[${value.map(literalOf).join(', ')}]`;
   }
   if (value instanceof Uint8Array) {
-    return `Bytes(${hexOf(value)})`;
+    return `Bytes(${value.toHex()})`;
   }
   if (typeof value === 'object' && value !== null) {
     return `Date(${(value as Date).toJSON() ?? 'invalid'})`;
   }
   return typeof value === 'bigint' ? `${value}n` : String(value);
-}
-
-export function hexOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 export function isName(key: unknown): key is string {

@@ -1,4 +1,4 @@
-import { hexOf, isName, literalOf, OBJECT_KEYS } from './path.ts';
+import { isName, literalOf, OBJECT_KEYS } from './path.ts';
 import type { Shown } from './results.ts';
 import { containerOf, sizeOf, typeOf, type Values } from './values.ts';
 
@@ -73,7 +73,7 @@ function textOf(values: Values, value: unknown, room: number): string {
     }
     case 'bytes': {
       const shown = (value as Uint8Array).subarray(0, Math.max(room / 2, 8));
-      return `Bytes(${hexOf(shown)}${shown.length < (value as Uint8Array).length ? '…' : ''})`;
+      return `Bytes(${shown.toHex()}${shown.length < (value as Uint8Array).length ? '…' : ''})`;
     }
     case 'array':
     case 'object':

@@ -83,10 +83,7 @@ export class InterruptedStart {
     );
     const reason = holdReason(title, members, place);
     const earliestNs = clock.nanoTime() + minimumNs;
-    let end: () => void;
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const onSecond = (isAsked: boolean): void => {
       if ((isAsked || this.#isInterrupted) && clock.nanoTime() >= earliestNs) {
         end();

@@ -32,10 +32,7 @@ export class Openings {
   }
 
   async #turn(wait: Wait): Promise<void> {
-    let begin!: () => void;
-    const turn = new Promise<void>((resolve) => {
-      begin = resolve;
-    });
+    const { promise: turn, resolve: begin } = Promise.withResolvers<void>();
     this.#queue.add(begin);
     try {
       await wait.until(turn);

@@ -47,7 +47,7 @@ export class Keyring {
       if (cryptography.keyPair(psk).agree(members) === undefined) {
         throw invalidCredentials(this.id, 'have an invalid public key');
       }
-      return { name: `${toHex(members)} ${this.id}`, members, psk, macKey: derive(members, 'mac'), responder };
+      return { name: `${members.toHex()} ${this.id}`, members, psk, macKey: derive(members, 'mac'), responder };
     };
     this.keys = isMember
       ? credentials.secrets.map(fromHex).map((secret) => {
@@ -60,7 +60,7 @@ export class Keyring {
 
   /** The bearer tokens for the metrics of a member, the newest first. They reveal nothing about the keys. */
   get metricsTokens(): string[] {
-    return this.keys.flatMap(({ responder }) => (responder === undefined ? [] : toHex(responder.pskOf('metrics'))));
+    return this.keys.flatMap(({ responder }) => (responder === undefined ? [] : responder.pskOf('metrics').toHex()));
   }
 
   isRevoked(id: string): boolean {
@@ -71,13 +71,9 @@ export class Keyring {
   /** Derives a credential. Only for the keyring of a member. */
   issue(id: string): IssuedCredentials {
     const keys = this.keys.map(({ members, responder }) => ({
-      members: toHex(members),
-      psk: toHex(responder!.pskOf(id)),
+      members: members.toHex(),
+      psk: responder!.pskOf(id).toHex(),
     }));
     return { format: CREDENTIALS_FORMAT, id, keys };
   }
-}
-
-export function toHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
