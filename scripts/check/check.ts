@@ -8,6 +8,7 @@ import { allTests } from '../test/test-suites.ts';
 import { tierCosts, tierProblems } from '../test/test-tiers.ts';
 import { readTimes } from '../test/test-times.ts';
 import { codesNotInTable, rejectionsOutOfStep, unusedCodes } from './error-codes.ts';
+import { strayFormatNumbers } from './format-numbers.ts';
 import { untestedGuarantees } from './guarantees.ts';
 import { readSources } from './imports.ts';
 import { layerViolations } from './layers.ts';
@@ -39,6 +40,7 @@ const checks: ReadonlyArray<readonly [name: string, check: () => number]> = [
   ['import cycles', () => runTool('@biomejs/biome', 'biome', ['lint', '--only=suspicious/noImportCycles', 'src'])],
   ['layers', () => report(layerViolations(sources))],
   ['ways to replace or delete a log', () => report(strayLogRemovals(sources))],
+  ['numbers of log formats', () => report(strayFormatNumbers(sources))],
   ['error codes missing from the table', () => report(codesNotInTable(sources))],
   ['unused error codes', () => report(unusedCodes(sources))],
   ['built-in rejections', () => report(rejectionsOutOfStep(sources))],
