@@ -136,6 +136,12 @@ const FIRST_FORMATS = {
   checkedStarts: 10,
   /** `take` of a scan is the built-in iterator helper. Before, it returned an array. */
   scanHelpers: 10,
+  /** A call fails if it leaves an object in two places of the state. Before, the object became two. */
+  singlePlaces: 10,
+  /** A call fails if it changes a date, Map, Set or byte array of a row, and does not write it to the table. */
+  checkedRowCopies: 10,
+  /** Dates and byte arrays are checked before a commit changes anything. Before, a detached array left its call half applied. */
+  wholeCommits: 10,
   /** Overdue timers run before a command, in its log entry. */
   timersFirst: 10,
   /** A timer cannot replace one of another name. */
