@@ -1,7 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildSync, transformSync } from 'esbuild';
 import { ROOT } from '../../../scripts/run.ts';
 import { Child } from '../../interop/child.ts';
 import type { Emulation } from './emulate.ts';
@@ -24,6 +26,29 @@ tail -n +1 -f -s 0.1 --pid $$ "$output" &
 exec setarch -R wine "${INSTALLED}/node/node.exe" "$@" < /dev/null >> "$output" 2>&1
 `;
 
+/** The folders whose modules may run under Wine. */
+const MODULE_FOLDERS: readonly string[] = ['build/dist', 'build/src', 'build/test', 'build/scripts', 'samples'];
+
+/** Writes wine-preload.ts and its files, among them the modules with `using` for Node.js 22. Returns its path. */
+function writePreload(directory: string): string {
+  const lowered = MODULE_FOLDERS.flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
+  ).filter((path) => /(?<!\.d)\.[jt]s$/.test(path) && /\busing \w+ =/.test(readFileSync(join(ROOT, path), 'utf8')));
+  for (const path of lowered) {
+    const file = join(directory, 'lowered', `${path}.js`);
+    const loader = path.endsWith('.ts') ? 'ts' : 'js';
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, transformSync(readFileSync(join(ROOT, path)), { loader, target: 'node22' }).code);
+  }
+  writeFileSync(join(directory, 'lowered.json'), JSON.stringify(lowered));
+  writeFileSync(join(directory, 'root.txt'), join(ROOT, '.'));
+  // Only CommonJS is preloaded into threads too.
+  const outfile = join(directory, 'preload.cjs');
+  const entryPoints = [fileURLToPath(new URL('./wine-preload.js', import.meta.url))];
+  buildSync({ entryPoints, outfile, bundle: true, platform: 'node' });
+  return outfile;
+}
+
 /** A new Windows machine, which shares the network of this one, and sees its files as drive Z. */
 export class Wine implements Emulation, Disposable {
   readonly node: string;
@@ -41,7 +66,7 @@ export class Wine implements Emulation, Disposable {
       DISPLAY: undefined,
       NODE_COMPILE_CACHE: undefined,
       NODE_TEST_CONTEXT: undefined,
-      NODE_OPTIONS: undefined,
+      NODE_OPTIONS: `--require Z:${writePreload(this.#prefix)}`,
       NODE_PATH: `Z:${WINDOWS_MODULES}`,
       PATH: `${this.#prefix}:${process.env['PATH']}`,
       WINEDEBUG: '-all',
