@@ -4,22 +4,30 @@ import { dirname, join } from 'node:path';
 import { extraCertificates } from './extra-certificates.ts';
 import { ROOT } from './run.ts';
 
-/** The commits that tests run. The runner builds them first, so that no two tests build the same one. */
-export const EARLIER_RELEASES = ['b98a5020', 'cd6ada45', '65bcaec4', 'ab2abc82', '96850643', '48f40d10'] as const;
+/** The only earlier commit that tests run. The runner builds it first, so that no two tests build it. */
+export const PREVIOUS_RELEASE = 'e501a48d';
 
 /**
- * The built package of a released state, made of this clone's history when it is asked for the first time.
+ * The built package of the previous release, made of this clone's history when it is asked for the first time.
  * @returns the directory with `kit.js`; undefined in a clone without that commit, such as a shallow one
  */
-export function earlierRelease(commit: (typeof EARLIER_RELEASES)[number]): string | undefined {
-  const clone = join(ROOT, '.cache', 'earlier', commit);
+export function earlierRelease(): string | undefined {
+  const clone = join(ROOT, '.cache', 'earlier', PREVIOUS_RELEASE);
   if (!existsSync(clone)) {
-    if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
+    if (spawnSync('git', ['cat-file', '-e', `${PREVIOUS_RELEASE}^{commit}`], { cwd: ROOT }).status !== 0) {
       return undefined;
     }
-    build(commit, clone);
+    build(PREVIOUS_RELEASE, clone);
   }
   return join(clone, 'build', 'dist');
+}
+
+/** The option `skip` of a test that runs the previous release. */
+export function skipWithoutHistory(): string | false {
+  return (
+    earlierRelease() === undefined &&
+    `NOT TESTED: this clone does not have the commit ${PREVIOUS_RELEASE}; fetch the whole history`
+  );
 }
 
 /** Test files run in parallel, so `clone` appears only when it is complete, and the first process to finish wins. */

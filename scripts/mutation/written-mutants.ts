@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { EARLIER_RELEASES, earlierRelease } from '../earlier-release.ts';
+import { earlierRelease } from '../earlier-release.ts';
 import { ROOT, tool } from '../run.ts';
 import { Copies, firstFailure, type Result } from './copies.ts';
 import { drawMutants, findMutants, type Mutant, noteSimulation, noteTitle, staleMutants, suiteOf } from './mutants.ts';
@@ -47,8 +47,8 @@ if (mutants.length === 0 || stale.length > 0) {
   process.exit(1);
 }
 if (mutants.some(({ test }) => test.startsWith('test/earlier/'))) {
-  // The copies have no history to build them from.
-  EARLIER_RELEASES.forEach(earlierRelease);
+  // The copies have no history to build it from.
+  earlierRelease();
 }
 const copies = new Copies(Math.max(1, Number(options.jobs) || 1));
 const { folder } = copies;

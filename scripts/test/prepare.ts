@@ -1,5 +1,5 @@
 import { openApiGenerator, pythonGenerator, skipWithout } from '../client-generators.ts';
-import { EARLIER_RELEASES, earlierRelease } from '../earlier-release.ts';
+import { earlierRelease } from '../earlier-release.ts';
 import { prepareJava } from '../java.ts';
 import type { Group } from './test-groups.ts';
 import { suiteOf } from './test-suites.ts';
@@ -17,7 +17,13 @@ export function prepare(groups: readonly Group[]): void {
   if (names.some((name) => suiteOf(name) === 'interop')) {
     prepareJava();
   }
-  if (names.some((name) => /^interop\/(earlier-|move-to-releases)|^earlier\/comparison|^package\/upgrade/.test(name))) {
-    EARLIER_RELEASES.forEach(earlierRelease);
+  if (
+    names.some((name) =>
+      /^(earlier\/comparison|package\/upgrade|kit\/releases?\/(fingerprint|rebuilt-image)|security\/server-rule)/.test(
+        name,
+      ),
+    )
+  ) {
+    earlierRelease();
   }
 }

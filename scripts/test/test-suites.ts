@@ -10,7 +10,7 @@ const SLOW_FOLDERS = ['package', 'faults', 'network', 'robustness'];
 
 /** These fill two cores by themselves. Beside other tests, their idle processes leave no time for the work, and steps time out. */
 const ALONE =
-  /^package\/(deployment\/(kubernetes|matrix-|systemd$|compose$)|upgrade\/\w+-(shop|ledger)|template-from-git)|\/windows-all-/;
+  /^package\/(deployment\/(kubernetes|matrix-|systemd$|compose$)|upgrade\/(shop|ledger)|template-from-git)|\/windows-all-/;
 
 /** The names of all test files, such as 'kit/host/timers'. */
 export function allTests(): string[] {

@@ -72,12 +72,7 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     'SQL and dry runs': ['kit/sql/command.slow', 'browser/sql', 'cli/dry-run.slow'],
     'Long results': ['kit/long-results/clients.slow', 'kit/long-results/failover.slow'],
     'Administration and targets': ['operations/cluster-admin.slow', 'cli/targets.slow'],
-    'Rolling upgrades': [
-      'kit/upgrade/upgrade.slow',
-      'interop/earlier-rules',
-      'package/upgrade/ab2abc82-clustered-service.slow',
-      'package/upgrade/rules/ab2abc82-kit.slow',
-    ],
+    'Rolling upgrades': ['kit/upgrade/upgrade.slow', 'package/upgrade/rolling.slow'],
     'Deploys and rollbacks': ['kit/releases/deploys.slow'],
     Deployments: ['deployment/plans.slow', 'package/deployment/failed-updates'],
     'What a deployment ships': ['deployment/artifact/contents.slow', 'deployment/artifact/selection.slow'],

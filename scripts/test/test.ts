@@ -22,7 +22,7 @@ Runs the fastest tests and two real failovers. With arguments, runs all quick te
   --quick        all quick tests
   --slow         the slow tests instead
   --all          the quick and the slow tests; with --ci, every test
-  --interop      the tests with Java and with earlier versions instead
+  --interop      the tests with Java instead
   --browser      the tests in a browser instead
   --ci           the tests of .ci/run, which installs what they need
   --except       the files that the arguments do not name

@@ -77,7 +77,7 @@ describe('The command line on Windows', () => {
   });
 
   it('recovers from a directory that is confirmed in another letter case', async (test) => {
-    unpack(join(ROOT, 'test/earlier/format-3/data/book.gz'), 'Old');
+    unpack(join(ROOT, 'test/earlier/cd6ada45/data/book.gz'), 'Old');
     assert.equal(await errorsOf(test, 'recover', 'Old\\book-0\\', '--to', 'book-0', '--confirm', 'old\\book-0'), '');
   });
 

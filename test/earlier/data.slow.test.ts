@@ -1,15 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
@@ -37,8 +28,8 @@ import { FakeS3 } from '../operations/store/fake-s3.ts';
 import { freePort, ownPorts } from '../ports.ts';
 import { until } from '../robustness/place.ts';
 import { unpack } from './packed.ts';
+import { EARLIER, STATES } from './states.ts';
 
-const EARLIER = join(ROOT, 'test', 'earlier');
 const { bookOf, LASTING_KEYS } = (await import(join(EARLIER, 'store', 'book.mjs'))) as {
   bookOf(it: typeof kit, more?: object): AnyService;
   LASTING_KEYS: object;
@@ -56,7 +47,7 @@ function stored(commit: string, name: string): { readonly dir: string; readonly 
 }
 
 const commitsWith = (name: string) =>
-  readdirSync(EARLIER).filter((commit) => existsSync(join(EARLIER, commit, 'data', `${name}.gz`)));
+  STATES.filter((commit) => existsSync(join(EARLIER, commit, 'data', `${name}.gz`)));
 
 const text = (data: Uint8Array) => new TextDecoder().decode(data);
 
@@ -312,46 +303,76 @@ for (const commit of commitsWith('tables')) {
   });
 }
 
+async function startBank(commit: string, name: string, edit: (source: string) => string) {
+  const { dir, answers } = stored(commit, name);
+  const members = [`localhost:${ownPorts()}`];
+  const service = join(dir, 'bank.mjs');
+  mkdirSync(join(dir, 'node_modules'));
+  symlinkSync(ROOT, join(dir, 'node_modules/aeron-ts'), 'junction');
+  writeFileSync(service, edit(readFileSync(service, 'utf8')));
+  const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+  return { dir, answers, members, member: await serveMember({ member: 0, members, dir, service, node }) };
+}
+
+async function expectBalance(commit: string, name: string, addition = ''): Promise<void> {
+  const { dir, answers, members, member } = await startBank(commit, name, (source) => source + addition);
+  await using _member = member;
+  const { dispatch, encode } = await import(pathToFileURL(join(dir, 'messages.mjs')).href);
+  await using client = await connectCluster({ members });
+  await client.send(encode('Deposit', { amount: 1 }));
+  const { data } = (await client.messages()[Symbol.asyncIterator]().next()).value!;
+  assert.deepEqual(dispatch(data, { Balance: (reply: object) => reply, otherwise: assert.fail }), {
+    balance: (answers as { balance: number }[]).at(-1)!.balance + 1,
+    note: 'booked',
+  });
+}
+
 for (const commit of commitsWith('results')) {
   describe(`A member of serveMember with the recorded results of release ${commit}`, () => {
-    const members = [`localhost:${ownPorts()}`];
-
-    async function start(edit: (source: string) => string) {
-      const { dir, answers } = stored(commit, 'results');
-      const service = join(dir, 'bank.mjs');
-      mkdirSync(join(dir, 'node_modules'));
-      symlinkSync(ROOT, join(dir, 'node_modules/aeron-ts'), 'junction');
-      writeFileSync(service, edit(readFileSync(service, 'utf8')));
-      const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
-      return { dir, answers, member: await serveMember({ member: 0, members, dir, service, node }) };
-    }
+    it('has the confirmed balance with the same code', () => expectBalance(commit, 'results'));
 
     // Only changed code must match every record.
-    for (const [code, addition] of [
-      ['the same code', ''],
-      ['changed code that gives the same results', '// edited\n'],
-    ]) {
-      it(`has the confirmed balance with ${code}`, async () => {
-        const { dir, answers, member } = await start((source) => source + addition);
-        await using _member = member;
-        const { dispatch, encode } = await import(pathToFileURL(join(dir, 'messages.mjs')).href);
-        await using client = await connectCluster({ members });
-        await client.send(encode('Deposit', { amount: 1 }));
-        const { data } = (await client.messages()[Symbol.asyncIterator]().next()).value!;
-        assert.deepEqual(dispatch(data, { Balance: (reply: object) => reply, otherwise: assert.fail }), {
-          balance: (answers as { balance: number }[]).at(-1)!.balance + 1,
-          note: 'booked',
-        });
-      });
-    }
+    it('has the confirmed balance with changed code that gives the same results', () =>
+      expectBalance(commit, 'results', '// edited\n'));
 
     it('refuses code that gives other results', async () => {
       await assert.rejects(async () => {
-        const { member } = await start((source) => source.replace('balance += amount', 'balance -= amount'));
-        await member.closed;
+        const edit = (source: string) => source.replace('balance += amount', 'balance -= amount');
+        await (await startBank(commit, 'results', edit)).member.closed;
       }, /ANSWERS_CHANGED.*onSessionMessage at log position \d+ .* gives other replies/s);
     });
   });
+}
+
+describe('A log with the SBE rules of 0.4.0 gives the confirmed balance', () => {
+  it('as ab2abc82 left it', () => expectBalance('ab2abc82', 'unrecorded-results'));
+  it('after e501a48d has continued it', () => expectBalance('e501a48d', 'results-upgraded'));
+  it('if its generated code states them', () => expectBalance('e501a48d', 'results-stated'));
+});
+
+for (const [name, what] of Object.entries({
+  plans: 'changed tables, upserts, long rows and the array of scan().take()',
+  tolerated: 'calls that a low strictness has tolerated',
+  rules: 'release rules 1, 2 and 3',
+  math: 'dates and Math that Node.js 20 has computed in New York',
+  mistakes: 'the wrong results of format 9',
+})) {
+  for (const commit of commitsWith(name)) {
+    it(`A log of release ${commit} with ${what} gives the same state, also in a new snapshot`, async () => {
+      const { dir, answers } = stored(commit, name);
+      const members = [`localhost:${ownPorts()}`];
+      const as = (key: string) => ({ members, credentials: join(dir, 'credentials', `${key}.key`) });
+      const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+      for (const source of ['the log', 'the snapshot']) {
+        await using _member = await serve(join(dir, 'service.release'), { ...as('member'), member: 0, dir, node });
+        await using client = await kit.connect<kit.Service<unknown, object, { all(): unknown }>>(as('client'));
+        assert.deepEqual(await client.all(), answers);
+        if (source === 'the log') {
+          await new ClusterAdmin(as('operator')).snapshot();
+        }
+      }
+    });
+  }
 }
 
 for (const commit of commitsWith('seats')) {

@@ -12,4 +12,5 @@ export const STATES: readonly string[] = [
   'ab2abc82',
   '96850643',
   '48f40d10',
+  'e501a48d',
 ];

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { writeDeployment } from '../../src/cli/deployment/write-deployment.ts';
+import { PREVIOUS_RELEASE } from '../../scripts/earlier-release.ts';
+import { isEdited, readFiles } from '../../src/cli/deployment/generated-files.ts';
+import { readConfiguration, readPlan, writeDeployment } from '../../src/cli/deployment/write-deployment.ts';
 import * as current from '../../src/deployment/mod.ts';
 import { Operation } from '../../src/deployment/operation.ts';
 import { SourceProject } from '../dev/source-project.ts';
@@ -53,3 +55,15 @@ for (const state of STATES.filter((each) => existsSync(join(EARLIER, each, 'data
     }
   });
 }
+
+it(`The deployment files of ${PREVIOUS_RELEASE} are accepted as they are, and 'target add' takes them over`, () => {
+  const manifest = readFileSync(join(EARLIER, PREVIOUS_RELEASE, 'data/up-project.json'), 'utf8');
+  using project = new SourceProject({ 'package.json': manifest });
+  const root = project.directory;
+  cpSync(join(EARLIER, PREVIOUS_RELEASE, 'deploy'), project.pathOf('deploy'), { recursive: true });
+  const target = JSON.parse(manifest).aeron.targets.production;
+  assert.deepEqual(Object.values(readFiles(project.pathOf('deploy/production'))).filter(isEdited), []);
+  const plan = readPlan(root, 'production', target)!;
+  assert.doesNotThrow(() => readConfiguration(root, plan, /^(systemd|compose|kubernetes|Dockerfile)/, () => {}));
+  assert.doesNotMatch(writeDeployment(root, 'production', target).join('\n'), /WARNING/);
+});

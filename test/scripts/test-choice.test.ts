@@ -98,7 +98,7 @@ describe('A change', () => {
     ['src/launch/thread/node-thread.ts', ['kit/smoke', 'kit/defaults'], ['driver/stand-in']],
     ['src/agrona/mod.ts', ['driver/stand-in'], []],
     ['test/ports.ts', ['kit/serve.slow'], ['driver/stand-in']],
-    ['test/kit/releases/member-main.ts', ['interop/node-versions'], ['driver/stand-in']],
+    ['test/kit/releases/member-main.ts', ['kit/releases/rows.slow'], ['driver/stand-in']],
     ['test/kit/host/timers.test.ts', ['kit/host/timers'], ['kit/host/calls', 'kit/serve.slow']],
     ['test/security/driver.test.ts', ['docs/paths', 'docs/threat-model'], ['docs/tutorial.slow']],
     ['test/cluster/consensus/core/scripts/new.txt', ['cluster/consensus/core/election-scripts'], ['driver/stand-in']],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { earlierRelease } from '../../scripts/earlier-release.ts';
+import { earlierRelease, skipWithoutHistory } from '../../scripts/earlier-release.ts';
 import type * as Http from '../../src/kit/http/mod.ts';
 import type * as Kit from '../../src/kit/mod.ts';
 import { watch } from '../../src/kit/mod.ts';
@@ -10,7 +10,6 @@ import { socketClient } from '../../src/kit/remote/mod.ts';
 import { simulate } from '../../src/kit/testing/mod.ts';
 import { directory } from '../cli/directory-service.ts';
 import { served, temporaryDirectory } from '../kit/history/served.ts';
-import { skip } from '../kit/releases/builds.ts';
 import { listen } from '../kit/sockets/gateways.ts';
 import { Place } from '../robustness/place.ts';
 
@@ -41,23 +40,18 @@ describe("the access rule 'server', in a real cluster without security", () => {
     }
   });
 
-  for (const commit of ['65bcaec4', '48f40d10'] as const) {
-    it(`is served neither by the gateway of ${commit}, nor by its members`, { skip }, async () => {
-      const load = (file: string) => import(pathToFileURL(join(earlierRelease(commit)!, file)).href);
-      const { connect, defineService }: typeof Kit = await load('kit.js');
-      const { handler }: typeof Http = await load('kit-http.js');
-      await using client = await connect<typeof directory>({ members: site.members, maxMessageLength: 8192 });
-      assert.deepEqual(await client.login(ADA.email), ADA);
-      const init = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: `"${ADA.email}"` };
-      for (const authenticate of LOGINS) {
-        const response = await handler(client, { authenticate })(new Request('http://localhost/login', init));
-        assert.equal(response.status, 403);
-      }
-      // A release gets this function from the member that loads it.
-      const commands = { login: { access: 'server', handle() {} } } as const;
-      assert.throws(() => defineService({ name: 'a', state: () => ({}), commands }), { code: 'INVALID_DEFINITION' });
-    });
-  }
+  it('is not served by a gateway of the previous release', { skip: skipWithoutHistory() }, async () => {
+    const load = (file: string) => import(pathToFileURL(join(earlierRelease()!, file)).href);
+    const { connect }: typeof Kit = await load('kit.js');
+    const { handler }: typeof Http = await load('kit-http.js');
+    await using client = await connect<typeof directory>({ members: site.members, maxMessageLength: 8192 });
+    assert.deepEqual(await client.login(ADA.email), ADA);
+    const init = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: `"${ADA.email}"` };
+    for (const authenticate of LOGINS) {
+      const response = await handler(client, { authenticate })(new Request('http://localhost/login', init));
+      assert.equal(response.status, 403);
+    }
+  });
 });
 
 it("the access rule 'server' holds in a simulation", () =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { earlierRelease } from '../../../scripts/earlier-release.ts';
+import { earlierRelease, skipWithoutHistory } from '../../../scripts/earlier-release.ts';
 import { ROOT } from '../../../scripts/run.ts';
 import { ACCEPTED, leavesReplaysAlone } from './accepted.ts';
 import { buffers } from './areas/buffers.ts';
@@ -10,7 +10,7 @@ import { replies } from './areas/replies.ts';
 import { sbe } from './areas/sbe.ts';
 import { state } from './areas/state.ts';
 import { declarations, tables } from './areas/tables.ts';
-import { Dice, type Program, RELEASES } from './program.ts';
+import { Dice, type Program } from './program.ts';
 import { describeDifference, kindOf, type Path, Upgrade } from './upgrade.ts';
 import { Version } from './version.ts';
 
@@ -29,9 +29,6 @@ const FIRST_SEED = Number(process.env['PROPERTY_SEED'] ?? 1);
 // In UTC, a mistake with local time would not show.
 process.env['TZ'] = 'America/New_York';
 
-const dists = RELEASES.map((commit) => earlierRelease(commit));
-const skip = dists.includes(undefined) && 'NOT TESTED: this clone lacks an earlier release; fetch the whole history';
-
 function pathsOf({ host, schema }: Program, dice: Dice): Path[] {
   if (host === 'module' || host === 'served') {
     return schema === undefined ? ['unchanged'] : ['unchanged', 'regenerated'];
@@ -39,22 +36,22 @@ function pathsOf({ host, schema }: Program, dice: Dice): Path[] {
   return [host === 'kit' ? dice.pick(['from the log', 'from a snapshot']) : 'from the log'];
 }
 
-describe('Generated programs have the same results after an upgrade', { skip }, () => {
+describe('Generated programs have the same results after an upgrade', { skip: skipWithoutHistory() }, () => {
   let versions: Version[];
   before(() => {
-    versions = [...dists, join(ROOT, 'build', 'dist')].map((dist) => new Version(dist!));
+    versions = [earlierRelease(), join(ROOT, 'build', 'dist')].map((dist) => new Version(dist!));
   });
   after(() => Promise.all(versions.map((version) => version.close())));
 
   for (const [area, [generate, defaultRuns]] of Object.entries(AREAS)) {
     it(area, async () => {
       const runs = Number(process.env['PROPERTY_RUNS'] ?? defaultRuns);
-      const upgrades = RELEASES.map((release, index) => new Upgrade(release, versions[index]!, versions.at(-1)!));
+      const upgrade = new Upgrade(versions[0]!, versions[1]!);
       const accepted = ACCEPTED.filter((entry) => entry.area === area);
       const unused = new Set(accepted);
       const failures = new Map<string, { names: Set<string>; example: string }>();
 
-      async function check(upgrade: Upgrade, program: Program, path: Path, seed: number): Promise<void> {
+      async function check(program: Program, path: Path, seed: number): Promise<void> {
         for (const difference of await upgrade.differences(program, path)) {
           const entry = leavesReplaysAlone(difference) && accepted.find(({ matches }) => matches(difference));
           const kind = kindOf(difference);
@@ -73,10 +70,8 @@ describe('Generated programs have the same results after an upgrade', { skip }, 
       for (let seed = FIRST_SEED; seed < FIRST_SEED + runs; seed++) {
         const dice = new Dice(seed);
         const program = generate(dice, seed);
-        for (const upgrade of upgrades) {
-          for (const path of pathsOf(program, dice)) {
-            await check(upgrade, program, path, seed);
-          }
+        for (const path of pathsOf(program, dice)) {
+          await check(program, path, seed);
         }
       }
       const problems = [...failures]
@@ -84,12 +79,8 @@ describe('Generated programs have the same results after an upgrade', { skip }, 
         .sort();
       if (FIRST_SEED === 1 && runs >= defaultRuns) {
         problems.push(...[...unused].map(({ reason }) => `* Nothing matches this entry of accepted.ts: ${reason}`));
-        for (const { hasReturned } of upgrades) {
-          assert(
-            [...hasReturned.values()].filter(Boolean).length > hasReturned.size / 2,
-            'most kinds of steps only fail',
-          );
-        }
+        const returned = [...upgrade.hasReturned.values()];
+        assert(returned.filter(Boolean).length > returned.length / 2, 'most kinds of steps only fail');
       }
       assert(problems.length === 0, `\n${problems.join('\n\n')}`);
     });

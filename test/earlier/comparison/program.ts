@@ -1,8 +1,5 @@
 import { Prng } from '../../../src/platform/simulated/prng.ts';
 
-export const RELEASES = ['ab2abc82', '96850643', '48f40d10'] as const;
-export type Release = (typeof RELEASES)[number];
-
 export interface Step {
   /** What the step exercises. Differences are grouped by it. */
   readonly name: string;

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import type { Outcome, Program, Release, Step } from './program.ts';
+import type { Outcome, Program, Step } from './program.ts';
 import type { Version } from './version.ts';
 
 export type Path = 'from the log' | 'from a snapshot' | 'unchanged' | 'regenerated';
 
 export interface Difference {
-  readonly release: Release;
   readonly path: Path;
   readonly program: Program;
   readonly step: Step;
@@ -20,12 +19,10 @@ const START: Step = { name: 'the start', code: '' };
 export class Upgrade {
   /** Whether each kind of step has ever returned in the release. One that only fails may be a mistake of its generator. */
   readonly hasReturned = new Map<string, boolean>();
-  readonly #release: Release;
   readonly #earlier: Version;
   readonly #current: Version;
 
-  constructor(release: Release, earlier: Version, current: Version) {
-    this.#release = release;
+  constructor(earlier: Version, current: Version) {
     this.#earlier = earlier;
     this.#current = current;
   }
@@ -62,7 +59,7 @@ export class Upgrade {
   }
 
   async #compare(program: Program, path: Path): Promise<Difference[]> {
-    const [release, earlier, current] = [this.#release, this.#earlier, this.#current];
+    const [earlier, current] = [this.#earlier, this.#current];
     const { schema, steps } = program;
     const codecs = schema && (await earlier.generate(schema));
     const first = await earlier.run({ program, codecs, takesSnapshot: path === 'from a snapshot' });
@@ -77,14 +74,14 @@ export class Upgrade {
     const { outcomes } = await current.run({
       program,
       data,
-      replaces: release,
+      isUpgrade: true,
       codecs: path === 'regenerated' ? await current.generate(schema!) : codecs,
     });
     const found = expected.outcomes.slice(0, outcomes.length).flatMap((was, index): Difference[] => {
       const [now, step] = [outcomes[index]!, steps[was.step] ?? START];
       this.hasReturned.set(step.name, this.hasReturned.get(step.name) || was.verdict === 'returns');
       const isSame = was.verdict === now.verdict && was.value === now.value && was.stateHash === now.stateHash;
-      return isSame ? [] : [{ release, path, program, step, was, now }];
+      return isSame ? [] : [{ path, program, step, was, now }];
     });
     return hasIndependentSteps(program) ? found : found.filter((each) => kindOf(each) === kindOf(found[0]!));
   }
@@ -94,10 +91,10 @@ function hasIndependentSteps({ host, schema }: Program): boolean {
   return schema !== undefined || host === 'served';
 }
 
-export function kindOf({ release, path, program, step, was, now }: Difference): string {
+export function kindOf({ path, program, step, was, now }: Difference): string {
   const other = was.value === now.value ? 'another state hash' : 'another result';
   const change = was.verdict === now.verdict ? other : `${was.verdict} -> ${now.verdict}`;
-  return `${release}, ${path.startsWith('from') ? was.when : path}: ${program.schema ? `${step.name}: ` : ''}${change}`;
+  return `${path.startsWith('from') ? was.when : path}: ${program.schema ? `${step.name}: ` : ''}${change}`;
 }
 
 export function describeDifference({ program, step, was, now }: Difference): string {

@@ -8,15 +8,14 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { NEWEST_FORMAT } from '../../../src/kit/encoding/mod.ts';
 import { Member } from './member.ts';
 import { codeOf, show } from './outcomes.ts';
-import type { Outcome, Program, Release } from './program.ts';
-import { recordUpgrade, underRulesOf } from './rules.ts';
+import type { Outcome, Program } from './program.ts';
 import { runServed } from './served-run.ts';
 import { type Data, ServiceRun } from './service-run.ts';
 
 export interface Job {
   readonly program: Program;
-  /** For the current code: the release that it replaces. */
-  readonly replaces?: Release;
+  /** Whether this is the current code, which replaces the release. */
+  readonly isUpgrade?: boolean;
   /** The module that was generated from the schema. */
   readonly codecs?: string | undefined;
   /** Without it, a service starts a new cluster. */
@@ -62,7 +61,7 @@ async function runModule(url: string): Promise<Answer> {
   return { outcomes: [{ step: -1, when: 'at once', verdict: 'returns' }, ...outcomes] };
 }
 
-async function runService(url: string, { program, data, replaces, takesSnapshot = false }: Job): Promise<Answer> {
+async function runService(url: string, { program, data, isUpgrade, takesSnapshot = false }: Job): Promise<Answer> {
   const [{ ServiceReplay }, { SimulatedWorld }, { serviceModuleOf }] = await Promise.all(
     ['cluster', 'platform/simulated', 'kit'].map(load),
   );
@@ -73,9 +72,6 @@ async function runService(url: string, { program, data, replaces, takesSnapshot 
   const { platform } = new SimulatedWorld({ seed: 1 }).host('member').process('service');
   platform.files.makeDirectories('/data/cluster');
   const progress = data?.progress ?? { position: 0, time: BigInt(Date.UTC(2026, 0, 1)), timers: new Map() };
-  if (replaces !== undefined) {
-    recordUpgrade(replaces, platform, '/data/cluster', Number(progress.time) + 1);
-  }
   const member = new Member(ServiceReplay, platform, service, progress, data?.snapshot);
   const run = new ServiceRun(member, program.steps, results, kit);
   try {
@@ -83,7 +79,7 @@ async function runService(url: string, { program, data, replaces, takesSnapshot 
       return { data: run.record(takesSnapshot), outcomes: run.outcomes };
     }
     run.resume(data);
-    assert(!(kit && replaces) || kit.format === NEWEST_FORMAT, 'the leader has not adopted the newest log format');
+    assert(!(kit && isUpgrade) || kit.format === NEWEST_FORMAT, 'the leader has not adopted the newest log format');
     return { outcomes: run.outcomes };
   } finally {
     member.close();
@@ -91,9 +87,6 @@ async function runService(url: string, { program, data, replaces, takesSnapshot 
 }
 
 async function answer(job: Job): Promise<Answer> {
-  if (job.replaces !== undefined) {
-    underRulesOf(job.replaces);
-  }
   const url = write(sourceOf(job));
   try {
     if (job.program.host === 'served') {

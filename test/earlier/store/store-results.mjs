@@ -1,12 +1,12 @@
-// node store-results.mjs <checkout> <directory> <port> <answers.json>
+// node store-results.mjs <checkout> <directory> <port> <answers.json> [flags of `aeron sbe`]
 // Leaves a killed member of `serveMember` with its recorded results, its service and the generated codecs. Both its snapshot and the
-// log after it have messages that `dispatch` or `encode` refused.
+// log after it have messages that `dispatch` or `encode` refused, or that the SBE rules of 0.4.0 allow. It continues an existing directory.
 import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 
-const [checkout, dir, port, answersFile] = process.argv.slice(2);
+const [checkout, dir, port, answersFile, ...flags] = process.argv.slice(2);
 const { connectCluster, serveMember } = await import(pathToFileURL(`${checkout}/build/dist/index.js`).href);
 const run = (program, ...words) => promisify(execFile)(program, words, { cwd: dir });
 const aeron = (...words) => run(process.execPath, `${checkout}/build/dist/aeron.js`, ...words);
@@ -24,10 +24,9 @@ writeFileSync(
       <type name="schemaId" primitiveType="uint16"/>
       <type name="version" primitiveType="uint16"/>
     </composite>
-    <type name="Amount" primitiveType="int32" maxValue="5000"/>
     <type name="Note" primitiveType="char" length="8" presence="optional"/>
   </types>
-  <sbe:message name="Deposit" id="1"><field name="amount" id="1" type="Amount"/></sbe:message>
+  <sbe:message name="Deposit" id="1"><field name="amount" id="1" type="int32" maxValue="5000"/></sbe:message>
   <sbe:message name="Balance" id="2"><field name="balance" id="1" type="int32"/><field name="note" id="2" type="Note"/></sbe:message>
 </sbe:messageSchema>
 `,
@@ -67,7 +66,7 @@ export default function bank() {
 }
 `,
 );
-await aeron('sbe', 'schema.xml', 'generated');
+await aeron('sbe', 'schema.xml', 'generated', ...flags);
 const bundle = ['generated/messages.ts', '--bundle', '--format=esm', '--packages=external', '--outfile=messages.mjs'];
 await run(`${checkout}/node_modules/.bin/esbuild`, ...bundle);
 const { dispatch, encode } = await import(pathToFileURL(`${dir}/messages.mjs`).href);
@@ -76,7 +75,7 @@ await serveMember({
   members,
   dir,
   service: pathToFileURL(`${dir}/bank.mjs`),
-  node: { driver: { aeronDirectoryName: `${dir}-driver` }, archive: { segmentFileLength: 4 << 20 } },
+  node: { driver: { aeronDirectoryName: `${dir}-driver-${process.pid}` }, archive: { segmentFileLength: 4 << 20 } },
 });
 const client = await connectCluster({ members });
 const replies = client.messages()[Symbol.asyncIterator]();

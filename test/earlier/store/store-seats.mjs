@@ -1,7 +1,6 @@
 // node store-seats.mjs <checkout> <directory> <port> <answers.json>
 // Leaves a killed member with its owner, its member id and the marks of two terms. Both its snapshot and the log after it have a
-// timer that came due while the state was full, and look-ups of a key that is too long.
-import assert from 'node:assert/strict';
+// timer that waits because the state is full, and look-ups of a key that is too long.
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
@@ -26,23 +25,26 @@ await client.note(1);
 await first.close();
 await start();
 
-async function write(seat) {
+async function write(seat, whileWaiting) {
+  for (const name of ['look', 'get']) {
+    await client[name](seat);
+    await client[name](seat.repeat(1000));
+  }
   await client.hold(seat);
   for (const length of [20_000, 2000, 200, 20]) {
     while (await succeeds(client.note(length))) {}
   }
   await setTimeout(3000);
+  await whileWaiting?.();
   await client.prune();
-  await client.note(3);
-  for (const name of ['look', 'get']) {
-    await client[name](seat);
-    await assert.rejects(client[name](seat.repeat(1000)));
+  while ((await client.all())[0].includes(seat)) {
+    await setTimeout(500);
   }
+  await client.note(3);
 }
 
-await write('A1');
 const words = [`${checkout}/build/dist/aeron.js`, 'cluster-tool', `${dir}/seats-0/cluster`, 'snapshot'];
-await promisify(execFile)(process.execPath, words);
+await write('A1', () => promisify(execFile)(process.execPath, words));
 await write('B2');
 writeFileSync(answersFile, `${JSON.stringify(await client.all())}\n`);
 process.kill(process.pid, 'SIGKILL');

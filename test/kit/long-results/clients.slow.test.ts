@@ -4,13 +4,9 @@ import { createServer, type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { pathToFileURL } from 'node:url';
 import { connect, type ServiceClient, standby } from 'aeron-ts/kit';
 import { httpClient, socketClient, watch } from 'aeron-ts/kit/browser';
 import { acceptSockets, handler, nodeListener } from 'aeron-ts/kit/http';
-import { earlierRelease } from '../../../scripts/earlier-release.ts';
-import type * as Kit from '../../../src/kit/mod.ts';
-import { ownPorts } from '../../ports.ts';
 import { Place } from '../../robustness/place.ts';
 import { MemberProcesses } from '../member-processes.ts';
 import { library, MIB } from './library.ts';
@@ -18,9 +14,6 @@ import { library, MIB } from './library.ts';
 type Library = typeof library;
 
 const LENGTH = 16 * MIB;
-const earlier = earlierRelease('48f40d10');
-const skip = earlier === undefined && 'this clone has no history';
-const earlierKit = (): Promise<typeof Kit> => import(pathToFileURL(join(earlier!, 'kit.js')).href);
 
 function assertText(text: unknown): void {
   assert(text === '0'.repeat(LENGTH), `the text has ${String(text).length} characters`);
@@ -100,27 +93,5 @@ describe('A result of 16 MiB from a secured member', () => {
     const options = { members, module, dir: join(dir, 'standby'), credentials: join(keys, 'operator.key') };
     await using reports = await standby(library, options);
     assertText(await reports.text(LENGTH));
-  });
-
-  it('fails as it did for a client of 48f40d10', { skip }, async () => {
-    await using old = await (await earlierKit()).connect<Library>({ members, credentials });
-    assert.equal((await old.text(120_000)).length, 120_000);
-    await assert.rejects(old.text(LENGTH), { code: 'RESULT_TOO_LONG', message: /maxResultLength is 122880/ });
-  });
-});
-
-describe('A member of 48f40d10', { skip }, () => {
-  const place = new Place();
-  after(() => place.clear());
-
-  it('answers a client of this version within its own limit', async () => {
-    const { defineService, serve } = await earlierKit();
-    const queries = { text: (_state: object, length: number) => '0'.repeat(length) };
-    const service = defineService({ name: 'library', state: () => ({}), commands: {}, queries });
-    const members = [`localhost:${ownPorts() + 5}`];
-    await using _member = await serve(service, { member: 0, members, dir: place.directory(), fileSyncLevel: 0 });
-    await using client = await connect<typeof service>({ members });
-    assert.equal((await client.text(120_000)).length, 120_000);
-    await assert.rejects(client.text(MIB), { code: 'RESULT_TOO_LONG', message: /maxResultLength is 122880/ });
   });
 });

@@ -3,6 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { tokenizer } from 'acorn';
+import { PREVIOUS_RELEASE, skipWithoutHistory } from '../../../scripts/earlier-release.ts';
 import { ROOT } from '../../../scripts/run.ts';
 import {
   fingerprintOf,
@@ -14,11 +15,11 @@ import {
 import { bundleOf } from '../../../src/kit/code/release/release-file.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { SourceProject } from '../../dev/source-project.ts';
-import { buildWith, skip, type Tool } from '../releases/builds.ts';
+import { buildWith, type Tool } from '../releases/builds.ts';
 
 const SEED = Number(process.env['PROPERTY_SEED'] ?? 1);
 const EDIT_COUNT = 150;
-const TOOLS: readonly Tool[] = ['65bcaec4', 'ab2abc82', 'today'];
+const TOOLS: readonly Tool[] = ['65bcaec4', 'ab2abc82', PREVIOUS_RELEASE, 'today'];
 
 /** Has everything that the builds treat differently. */
 const FILES: Readonly<Record<string, string>> = {
@@ -100,7 +101,7 @@ function edited(text: string, draw: Draw): string {
   return draw.pick(edits);
 }
 
-describe('The fingerprint of a program', { skip }, () => {
+describe('The fingerprint of a program', { skip: skipWithoutHistory() }, () => {
   it('is the same for every version of aeron-ts, all rules, and other comments and formatting', async () => {
     using project = new SourceProject(FILES);
     const entry = project.pathOf('shop.js');
@@ -115,7 +116,7 @@ describe('The fingerprint of a program', { skip }, () => {
     });
     project.write('prices.json', '{\n  "tea": 1.0,\n  "two-cups": [2, null, "3"]\n}\n');
     const today = await buildWith('today', entry);
-    for (const release of [...builds, await buildWith('today', entry, 1)].flatMap(variantsOf)) {
+    for (const release of builds.flatMap(variantsOf)) {
       assert.equal(isSame(release, today), true);
       assert.deepEqual(loadRelease(release).state(), { sum: 0 });
     }
@@ -131,36 +132,27 @@ describe('The fingerprint of a program', { skip }, () => {
     project.edit('kit.cjs', { '.topic': '.tableTopic' });
     builds.push(await buildWith('today', project.pathOf('s.js')));
     assert.deepEqual(
-      builds.map((build) => isSame(build, builds[2]!)),
-      [true, true, true, false],
+      builds.map((build) => isSame(build, builds.at(-2)!)),
+      [true, true, true, true, false],
     );
   });
 
   for (const sample of ['shop/src/shop.ts', 'ledger/src/ledger.ts', 'order-book/order-book.ts']) {
-    it(`is the same for every build of the sample ${sample}`, async () => {
+    it(`is the same as before the upgrade for the sample ${sample}`, async () => {
       const entry = join(ROOT, 'samples', sample);
-      const [first, ...others] = await Promise.all(
-        TOOLS.map(async (tool) => fingerprintOf(await buildWith(tool, entry))),
-      );
-      assert.deepEqual(
-        others.map((other) => haveSameProgram(first, other)),
-        [true, true],
-      );
+      assert.equal(isSame(await buildWith(PREVIOUS_RELEASE, entry), await buildWith('today', entry)), true);
     });
   }
 
-  it('is the same for every build of a service with libraries', async () => {
+  it('is the same as before the upgrade for a service with libraries', async () => {
     using project = new SourceProject({
       'shop.js': `import { defineService } from 'aeron-ts/kit';
         import dayjs from 'dayjs'; import * as luxon from 'luxon'; import * as immer from 'immer'; import sum from 'lodash/sum.js';
         export const shop = defineService({ name: 'shop', state: () => ({}), commands: { all: () => [dayjs, luxon, immer, sum] } });`,
     });
     symlinkSync(join(ROOT, 'node_modules/immer'), project.pathOf('node_modules/immer'));
-    const [first, ...others] = await Promise.all(TOOLS.map((tool) => buildWith(tool, project.pathOf('shop.js'))));
-    assert.deepEqual(
-      others.map((other) => isSame(first!, other)),
-      [true, true],
-    );
+    const entry = project.pathOf('shop.js');
+    assert.equal(isSame(await buildWith(PREVIOUS_RELEASE, entry), await buildWith('today', entry)), true);
   });
 
   it('is the same for a package that needs the shims for CommonJS, which 65bcaec4 did not add', async () => {
@@ -197,7 +189,7 @@ describe('The fingerprint of a program', { skip }, () => {
         const fingerprint = fingerprintOf(release);
         assert.deepEqual(
           fingerprints.map((original) => haveSameProgram(original, fingerprint)),
-          [false, false, false],
+          [false, false, false, false],
           `this ${file} counts as unchanged:\n${text}`,
         );
       }

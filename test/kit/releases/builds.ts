@@ -1,20 +1,41 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { earlierRelease } from '../../../scripts/earlier-release.ts';
+import { gunzipSync } from 'node:zlib';
+import { earlierRelease, PREVIOUS_RELEASE } from '../../../scripts/earlier-release.ts';
 import { parseRelease, type Release } from '../../../src/kit/code/release/mod.ts';
 import { buildRelease } from '../../../src/operations/build-release.ts';
 import { SourceProject } from '../../dev/source-project.ts';
+import { EARLIER } from '../../earlier/states.ts';
 
-export type Tool = '65bcaec4' | 'ab2abc82' | 'today';
+/** The builds of the first two are stored, so they exist only for the sources that the tests had then. */
+export type Tool = '65bcaec4' | 'ab2abc82' | typeof PREVIOUS_RELEASE | 'today';
 
-export const skip = earlierRelease('65bcaec4') === undefined && 'this clone has no history';
-
-/** Builds a module as this version of aeron-ts does. */
-export async function buildWith(tool: Tool, entry: string, rules?: number): Promise<Release> {
+/** Returns a module as this version of aeron-ts builds it. */
+export async function buildWith(tool: Tool, entry: string): Promise<Release> {
+  if (tool !== 'today' && tool !== PREVIOUS_RELEASE) {
+    return storedBuild(tool, dirname(entry));
+  }
   const build: typeof buildRelease =
-    tool === 'today'
-      ? buildRelease
-      : (await import(pathToFileURL(`${earlierRelease(tool)}/admin.js`).href)).buildRelease;
-  return parseRelease((await build(entry, { rules })).release.bytes);
+    tool === 'today' ? buildRelease : (await import(pathToFileURL(`${earlierRelease()}/admin.js`).href)).buildRelease;
+  return parseRelease((await build(entry)).release.bytes);
+}
+
+function storedBuild(commit: string, cwd: string): Release {
+  const files = globSync(['*.{js,cjs,ts}', 'prices.json', 'node_modules/{rates,tax}/**/*.*'], { cwd }).sort();
+  const sources = createHash('sha256');
+  for (const file of files) {
+    sources.update(readFileSync(join(cwd, file)));
+  }
+  const builds = JSON.parse(gunzipSync(readFileSync(join(EARLIER, commit, 'data/builds.gz'))).toString());
+  const text: string | undefined = builds[sources.digest('hex').slice(0, 16)];
+  assert(
+    text !== undefined,
+    `${commit} has no stored build of these ${files.join(', ')}; test with ${PREVIOUS_RELEASE}`,
+  );
+  return parseRelease(new TextEncoder().encode(text));
 }
 
 interface FeesBuild {
@@ -22,14 +43,13 @@ interface FeesBuild {
   readonly before?: string;
   /** Properties that replace those of the definition. */
   readonly parts?: string;
-  readonly rules?: number;
 }
 
 /** Builds the service of `feesRelease` from a project with a CommonJS package, a class, `**` and `parseInt`. */
 export async function buildFees(
   tool: Tool,
   fee: number,
-  { before = '', parts = '', rules }: FeesBuild = {},
+  { before = '', parts = '' }: FeesBuild = {},
 ): Promise<Release> {
   using project = new SourceProject({
     'node_modules/rates/package.json': '{}',
@@ -52,5 +72,5 @@ export async function buildFees(
         ${parts}
       });`,
   });
-  return await buildWith(tool, project.pathOf('fees.ts'), rules);
+  return await buildWith(tool, project.pathOf('fees.ts'));
 }

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withRules } from '../../../src/kit/code/release/mod.ts';
 import { MEMBER } from '../../security/keys.ts';
-import { buildFees, skip } from './builds.ts';
+import { buildFees } from './builds.ts';
 import { feesRelease } from './fees.ts';
 import { releaseSite } from './release-site.ts';
 
 const COMMENT = { before: '/*! Copyright */\n// A comment.\n' };
 const MIGRATION = { parts: 'version: 2, migrate: { 1(state) { state.total = 0; } }' };
 
-describe('An image with the same program', { skip }, () => {
+describe('An image with the same program', () => {
   for (const tool of ['65bcaec4', 'ab2abc82', 'today'] as const) {
     it(`as a build of ${tool} causes no switch, and replaces neither a deploy nor a rollback`, async () => {
       const [image, fix] = [await buildFees(tool, 1), await buildFees(tool, 2)];
@@ -58,7 +58,7 @@ describe('An image with the same program', { skip }, () => {
   });
 });
 
-describe('An image with changed code', { skip }, () => {
+describe('An image with changed code', () => {
   it('replaces a deploy or a rollback, and says so', async () => {
     const fees = await Promise.all([1, 2, 3, 4].map((fee) => buildFees('today', fee)));
     const { site, open, ship, warnings } = releaseSite({ members: 1, image: fees[0]! });
@@ -123,7 +123,7 @@ describe('An image with changed code', { skip }, () => {
   });
 });
 
-describe('The rules of a cluster', { skip }, () => {
+describe('The rules of a cluster', () => {
   for (const [tool, rules, key, members] of [
     ['65bcaec4', 1, null, 3],
     ['65bcaec4', 1, MEMBER, 1],
@@ -131,7 +131,7 @@ describe('The rules of a cluster', { skip }, () => {
   ] as const) {
     it(`stay those of ${tool} with changed images, until one asks (${key ? '' : 'un'}secured)`, async () => {
       const [image, changed] = [await buildFees(tool, 1), await buildFees('today', 2)];
-      const [asking, later] = [await buildFees('today', 2, { rules: 3 }), await buildFees('today', 3)];
+      const [asking, later] = [await buildFees('today', 2), await buildFees('today', 3)];
       const { site, open, ship, warnings } = releaseSite({ image, key, members });
       await site.play(async () => {
         const { client, list } = await open();
@@ -161,7 +161,7 @@ describe('The rules of a cluster', { skip }, () => {
   it('stay at a deploy, unless that asks for others', async () => {
     const [image, changed] = [await buildFees('65bcaec4', 1), await buildFees('today', 2)];
     const [stale, library] = [
-      await buildFees('today', 1, { rules: 3 }),
+      await buildFees('today', 1),
       feesRelease(5, { before: 'require("node:tty");' }),
     ];
     const { site, open, ship, warnings } = releaseSite({ members: 1, image });

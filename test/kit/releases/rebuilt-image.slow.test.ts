@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { earlierRelease } from '../../../scripts/earlier-release.ts';
+import { earlierRelease, skipWithoutHistory } from '../../../scripts/earlier-release.ts';
 import { ROOT } from '../../../scripts/run.ts';
 import { connect } from '../../../src/kit/mod.ts';
 import { ClusterAdmin } from '../../../src/operations/mod.ts';
@@ -10,7 +10,6 @@ import { SourceProject } from '../../dev/source-project.ts';
 import { Child } from '../../interop/child.ts';
 import { ownPorts } from '../../ports.ts';
 import { type Bank, bankSource } from './bank-project.ts';
-import { skip } from './builds.ts';
 
 const PATIENCE_MS = 120_000;
 const TODAY = join(ROOT, 'build/dist');
@@ -21,9 +20,9 @@ const source = (price: number) =>
   );
 
 it('An unsecured cluster of 65bcaec4 keeps its zone through rebuilds and a downgrade, until a build asks', {
-  skip,
+  skip: skipWithoutHistory(),
 }, async (test) => {
-  const earlier = earlierRelease('65bcaec4')!;
+  const earlier = earlierRelease()!;
   const project = new SourceProject({ 'bank.ts': source(1) });
   const [image, members] = [project.pathOf('bank.release'), [`localhost:${ownPorts()}`]];
   let member: Child | undefined;

@@ -22,20 +22,14 @@ export class Installation {
     return new Installation(packed.folder, ROOT);
   }
 
-  /** Has no declarations, so it suits only projects in JavaScript. */
-  static bundleOf(checkout: string, parent: string): Installation {
+  /** @param checkout a clone with a bundle, which lacks the declarations and is not changed */
+  static earlier(checkout: string, parent: string): Installation {
     const folder = join(parent, 'node_modules', PACKAGE.name);
     for (const path of ['package.json', 'build/dist', 'samples']) {
       cpSync(join(checkout, path), join(folder, path), { recursive: true, filter: (file) => !file.endsWith('.map') });
     }
     chmodSync(join(folder, PACKAGE.bin.aeron), 0o755);
-    return new Installation(folder, checkout);
-  }
-
-  /** @param checkout a clone with a bundle, which lacks the declarations and is not changed */
-  static earlier(checkout: string, parent: string): Installation {
-    const installation = Installation.bundleOf(checkout, parent);
-    const { folder } = installation;
+    const installation = new Installation(folder, checkout);
     const compilerOptions = { outDir: join(folder, 'build'), typeRoots: [join(checkout, 'node_modules/@types')] };
     const config = { extends: join(checkout, 'tsconfig.json'), include: [join(checkout, 'src')], compilerOptions };
     writeFileSync(join(parent, 'tsconfig.json'), JSON.stringify(config));

@@ -11,20 +11,18 @@ export class Machine {
   readonly folder: string;
   readonly #place: Place;
   readonly #members: readonly string[];
-  readonly #environment: NodeJS.ProcessEnv;
   #program: Child | undefined;
 
-  constructor(place: Place, folder: string, members: readonly string[], environment: NodeJS.ProcessEnv = {}) {
-    this.#environment = environment;
+  constructor(place: Place, folder: string, members: readonly string[]) {
     this.#place = place;
     this.folder = folder;
     this.#members = members;
     mkdirSync(folder, { recursive: true });
   }
 
-  /** Returns a machine with the same environment, in a folder beside this one. */
-  sibling(name: string, members: readonly string[] = this.#members): Machine {
-    return new Machine(this.#place, join(this.folder, '..', name), members, this.#environment);
+  /** Returns a machine in a folder beside this one. */
+  sibling(name: string): Machine {
+    return new Machine(this.#place, join(this.folder, '..', name), this.#members);
   }
 
   /** The member or standby that was started last. */
@@ -63,7 +61,6 @@ export class Machine {
 
   #spawn(command: string): Child {
     const environment = {
-      ...this.#environment,
       MEMBERS: this.#members.join(),
       PATH: [join(this.folder, 'node_modules/.bin'), process.env['PATH']].join(delimiter),
       // Under `npm test`, the templates would take npm for their parent.

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFile } from '../../../src/agrona/internal.ts';
-import { Catalog } from '../../../src/archive/server/mod.ts';
-import { replaceSumsBefore } from '../../../src/archive/server/segments/segment-sums.ts';
 import { type AdminOptions, ClusterAdmin, ClusterHealth } from '../../../src/operations/internal.ts';
-import { nativePlatform } from '../../../src/platform/native/mod.ts';
 import type { Place } from '../../robustness/place.ts';
 import { eventually } from '../deployment/https.ts';
 import type { Installation } from './installation.ts';
@@ -18,8 +14,6 @@ const SNAPSHOT_MS = 45_000;
 
 /** Three members of a project and a standby that runs its service, each on its own machine. */
 export class ProjectCluster {
-  /** The arguments with which a command reaches the members. */
-  readonly asOperator: string;
   readonly #place: Place;
   readonly #project: Machine;
   readonly #module: string;
@@ -29,7 +23,7 @@ export class ProjectCluster {
   #health!: ClusterHealth;
 
   /** @param module the built module of the service */
-  constructor(place: Place, project: Machine, addresses: readonly string[], module: string, isSecured = true) {
+  constructor(place: Place, project: Machine, addresses: readonly string[], module: string) {
     this.#place = place;
     this.#project = project;
     this.#module = module;
@@ -37,9 +31,8 @@ export class ProjectCluster {
     this.standby = project.sibling('standby');
     this.#options = {
       members: addresses.join(),
-      ...(isSecured && { credentials: join(project.folder, 'credentials/operator.key') }),
+      credentials: join(project.folder, 'credentials/operator.key'),
     };
-    this.asOperator = isSecured ? AS_OPERATOR : '$MEMBERS';
   }
 
   async start(version: Installation): Promise<void> {
@@ -68,22 +61,6 @@ export class ProjectCluster {
     this.#health.disconnect(this.#health.members.get(id)!);
     await this.members[id]!.stop();
     await this.#startMember(id, version);
-    await this.leader();
-  }
-
-  /** Kills members at the same time, so that they take no snapshot, and starts them again. */
-  async crash(ids: readonly number[], version: Installation, disks: 'kept' | 'lost'): Promise<void> {
-    const restart = async (id: number): Promise<void> => {
-      const { program, folder } = this.members[id]!;
-      assert(!program.ended, `${program.name} has ${program.state}`);
-      this.#health.disconnect(this.#health.members.get(id)!);
-      await program.kill('SIGKILL');
-      if (disks === 'lost') {
-        rmSync(join(folder, 'data'), { recursive: true });
-      }
-      await this.#startMember(id, version);
-    };
-    await Promise.all(ids.map(restart));
     await this.leader();
   }
 
@@ -125,7 +102,6 @@ export class ProjectCluster {
   async promoteStandby(site: Machine, version: Installation): Promise<void> {
     await this.standby.stop();
     await Promise.all(this.members.map((member) => member.stop()));
-    forgetErasedParts(join(this.standby.folder, 'standby'));
     site.install(version, this.#project);
     await site.run(`aeron restore ../standby/standby --to ${dataOf(this.members[0]!)} --members 1`);
     await site.start('node build/server.js 0', /has started/);
@@ -138,31 +114,16 @@ export class ProjectCluster {
 
   #startStandby(version: Installation): Promise<void> {
     this.standby.install(version, this.#project);
-    const command = `aeron standby ${this.asOperator} --dir standby --service ${this.#module}`;
+    const command = `aeron standby ${AS_OPERATOR} --dir standby --service ${this.#module}`;
     return this.standby.start(command, /The standby follows member/);
   }
 }
 
 /** The directory of a member, whose name depends on the template. */
-export function dataOf(member: Machine): string {
+function dataOf(member: Machine): string {
   const [name, ...others] = readdirSync(join(member.folder, 'data'), { withFileTypes: true }).filter((entry) =>
     entry.isDirectory(),
   );
   assert.deepEqual(others, []);
   return `data/${name!.name}`;
-}
-
-/**
- * A standby erases its old log after a snapshot, and drops the hashes of that last. Before 0.7.0, `aeron restore` refused a standby
- * that was stopped in between. This drops them as it would have; the hashes of the retained log stay.
- */
-function forgetErasedParts(directory: string): void {
-  const archiveDir = join(directory, 'archive');
-  const platform = nativePlatform();
-  const catalog = Catalog.openForTool({ platform, archiveDir, isWritable: false });
-  const { startPosition, stopPosition } = catalog.recordingSummary(0);
-  catalog.close();
-  withFile(platform.files, join(archiveDir, '0-0.rec'), 'r+', (segment) =>
-    replaceSumsBefore(platform.files, segment, startPosition, stopPosition, () => {}),
-  );
 }

@@ -35,11 +35,6 @@ export interface Template {
 /** The seats of the shop that cost 6500. */
 const SEATS = [...'ABC'].flatMap((row) => Array.from({ length: 12 }, (_, index) => `${row}${index + 1}`));
 
-/** The released templates take a bare string where the current ones, whose types these clients have, take an object. */
-function earlierInput(text: string): never {
-  return text as never;
-}
-
 export const TEMPLATES = {
   ledger: {
     module: 'build/ledger.js',
@@ -55,7 +50,7 @@ export const TEMPLATES = {
             balance += isDeployed ? 1001n : 1n;
             assert.deepEqual(await bank.deposit({ account: 'ada', amount: 1n }), { balance });
           },
-          verify: async () => assert.equal(await bank.balance(earlierInput('ada')), balance),
+          verify: async () => assert.equal(await bank.balance({ account: 'ada' }), balance),
           close: () => bank.close(),
         };
       };
@@ -78,17 +73,13 @@ export const TEMPLATES = {
         const worker = await runEffects({ members, service: 'shop', credentials: keyIn(folder, 'worker'), effects });
         const stored = async () => {
           const rows: Order[] = [];
-          // From 0.5.0, only the pages of a user exist, newest first.
-          const allOrders = Reflect.get(reader, 'orderPage');
-          const pageOf = allOrders ?? ((input = {}) => gateway.myOrders(input, { user }));
-          // The input was a number before the orders were in a table.
-          for (let input: unknown; ;) {
-            const page: { rows: Order[]; next?: number | string } = await pageOf(input);
+          for (let input = {}; ;) {
+            const page = await gateway.myOrders(input, { user });
             rows.push(...page.rows);
             if (!page.next) {
-              return allOrders ? rows : rows.reverse();
+              return rows.reverse();
             }
-            input = typeof page.next === 'number' ? page.next : { after: page.next };
+            input = { after: page.next };
           }
         };
         const allDeclined = () =>
@@ -99,7 +90,7 @@ export const TEMPLATES = {
             if (seat === SEATS[0]) {
               await allDeclined();
             }
-            await gateway.hold(earlierInput(seat), { user });
+            await gateway.hold({ seat }, { user });
             const order = await gateway.buy({ card: 'declined' }, { user });
             assert.deepEqual([order.seats, order.amount], [[seat], isDeployed ? 6550 : 6500]);
             orders.push({ ...order, status: 'declined' });
@@ -142,10 +133,10 @@ export function load<Module>(file: string): Promise<Module> {
   return import(pathToFileURL(file).href);
 }
 
-export function kitIn(folder: string): Promise<typeof Kit> {
+function kitIn(folder: string): Promise<typeof Kit> {
   return load(createRequire(join(folder, 'package.json')).resolve('aeron-ts/kit'));
 }
 
-export function keyIn(folder: string, role: string): string {
+function keyIn(folder: string, role: string): string {
   return join(folder, 'credentials', `${role}.key`);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { earlierRelease } from '../../../scripts/earlier-release.ts';
+import { earlierRelease, PREVIOUS_RELEASE, skipWithoutHistory } from '../../../scripts/earlier-release.ts';
 import { ROOT } from '../../../scripts/run.ts';
 import { ownPorts } from '../../ports.ts';
 import { Place } from '../../robustness/place.ts';
@@ -16,7 +16,6 @@ import { repeatDuring, runStep } from './steps.ts';
 import { type Client, TEMPLATES, type Template } from './templates.ts';
 
 export interface Upgrade {
-  readonly commit: '65bcaec4' | 'ab2abc82' | '96850643' | '48f40d10';
   readonly template: keyof typeof TEMPLATES;
   /** The code that answers when the upgrade begins. A template without releases runs its module. */
   readonly active: 'a deploy' | 'the image' | 'the module';
@@ -28,18 +27,18 @@ const CALLS_AFTER_A_STEP = 2;
 /** Enough for the comparisons of digests, four a second, after which a leader would begin to activate an image. */
 const CALLS_OF_EACH_LEADER = 8;
 
-/** Upgrades a project of an earlier version to the current one, and downgrades it again. Its client is never upgraded. */
+/** Upgrades a project of the previous release to the current one, and downgrades it again. Its client is never upgraded. */
 export function itUpgrades(upgrade: Upgrade): void {
-  const { commit, template, active } = upgrade;
-  const dist = earlierRelease(commit);
-  const skip =
-    dist === undefined && `NOT TESTED: this clone does not have the commit ${commit}; fetch the whole history`;
+  const { template, active } = upgrade;
+  const skip = skipWithoutHistory();
 
-  it(`the ${template} of ${commit}, running ${active}, keeps its results and its code`, { skip }, async (test) => {
+  it(`the ${template} of ${PREVIOUS_RELEASE}, running ${active}, keeps its results and its code`, {
+    skip,
+  }, async (test) => {
     const place = new Place();
     test.after(() => place.clear());
     const current = Installation.current(place);
-    const run = new UpgradeRun(test, place, upgrade, join(dist!, '..', '..'));
+    const run = new UpgradeRun(test, place, upgrade, join(earlierRelease()!, '..', '..'));
     await run.start();
     await run.moveTo('upgrade', current);
     await run.moveTo('downgrade', run.earlier);
@@ -79,13 +78,13 @@ class UpgradeRun {
   }
 
   async start(): Promise<void> {
-    const { commit, template, active } = this.#upgrade;
+    const { template, active } = this.#upgrade;
     const project = this.#project;
-    await this.#step(`each template of ${commit} has such a test`, async () => {
+    await this.#step(`each template of ${PREVIOUS_RELEASE} has such a test`, async () => {
       const refusal = await project.run(`sh -c '! node ${this.earlier.command} new . --template none'`);
       const offered = /choose (?:one of )?(.*)/.exec(refusal)![1]!.split(/, | or /);
       assert(offered.includes(template), refusal);
-      const fileOf = (name: string) => join(ROOT, 'test/package/upgrade', `${commit}-${name}.slow.test.ts`);
+      const fileOf = (name: string) => join(ROOT, 'test/package/upgrade', `${name}.slow.test.ts`);
       assert.deepEqual(
         offered.filter((name) => !existsSync(fileOf(name))),
         [],
@@ -223,7 +222,6 @@ class UpgradeRun {
   }
 }
 
-/** The fields that `aeron releases --json` has in all versions. */
 interface Activation {
   readonly hash: string;
   readonly position: number;

@@ -1,3 +1,0 @@
-import { itUpgrades } from './upgrade.ts';
-
-itUpgrades({ commit: '48f40d10', template: 'clustered-service', active: 'the module' });

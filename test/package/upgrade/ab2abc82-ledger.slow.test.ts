@@ -1,3 +1,0 @@
-import { itUpgrades } from './upgrade.ts';
-
-itUpgrades({ commit: 'ab2abc82', template: 'ledger', active: 'the image' });

@@ -1,0 +1,3 @@
+import { itUpgrades } from './upgrade.ts';
+
+itUpgrades({ template: 'shop', active: 'the image' });
