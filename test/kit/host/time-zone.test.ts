@@ -65,6 +65,7 @@ describe('A date-time without a zone', () => {
     inTokyo(() => member.apply((...start) => new UseFormatEncoder().wrapAndApplyHeader(...start).format(5)));
     inTokyo(() => member.call(['book']));
     inTokyo(() => member.commit());
+    member.takeSent();
     assert.deepEqual(
       inTokyo(() => member.result('hours')),
       [IN_TOKYO, IN_TOKYO, IN_BERLIN],

@@ -260,8 +260,8 @@ describe('a topic as server-sent events', () => {
       while (!text.endsWith(end)) {
         text += new TextDecoder().decode((await gateway.settled(reader.read())).value ?? assert.fail(text));
       }
-      // The second id of an event adds the timeline, which is random.
-      return text.replace(/^(id: (\d+)\n)id:\2~\w+\.\w+\n/gm, '$1');
+      // The timeline is random.
+      return text.replace(/^(id: \d+)~\w+\.\w+$/gm, '$1');
     };
     return { reader, until };
   }
