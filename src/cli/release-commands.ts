@@ -4,9 +4,6 @@ import { inspectFlags } from './inspect-flags.ts';
 import { callsService } from './targets/uses.ts';
 
 const name = text('the name of the service, if the module exports several', 'name');
-const rules = count(
-  'the rules for time zone, Math and globals that the cluster adopts, from 1 to 3; by default it keeps its own',
-);
 const dryRun = toggle('runs the checks without switching');
 const CANCELLED =
   'Interrupted. The switch is cancelled unless it had begun; `aeron releases` shows which release is active.';
@@ -70,7 +67,6 @@ export const RELEASE_COMMANDS: readonly Command[] = [
         'path',
       ),
       name,
-      rules,
     },
     summary: 'bundles a service with its imports into a release, and prints its path',
     example: 'build src/ledger.ts',
@@ -92,7 +88,6 @@ export const RELEASE_COMMANDS: readonly Command[] = [
       cancel: toggle('ends the deploy that is under way, such as a long change of a table, instead of beginning one'),
       service: modulePath('the running code, for the comparison in a cluster that has no release yet'),
       name,
-      rules,
     },
     summary: 'switches a running cluster to new code, without restarting its members',
     example: 'deploy --target production',

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ListenAddress } from '../agrona/internal.ts';
 import { callerOf, requestEffects } from '../kit/client/mod.ts';
-import { parseRelease, type Release } from '../kit/code/release/mod.ts';
+import { NEWEST_RULES, parseRelease, type Release, variantsOf } from '../kit/code/release/mod.ts';
 import type { AnyService } from '../kit/definition/mod.ts';
 import { connect, type ServiceClient } from '../kit/mod.ts';
 import { cancelWith, deployWith, packageRootOf, releasesWith, type SwitchOptions } from '../operations/internal.ts';
@@ -115,14 +115,19 @@ export class DevCluster {
     release: Release,
     effects: string,
     confirmMigration: SwitchOptions['confirmMigration'],
-    onConverting: (text: string) => void,
+    onNote: (text: string) => void,
   ): Promise<boolean> {
-    const { changed } = await deployWith(this.#client!, release, {
+    const { release: running, version } = callerOf(this.#client!).latestFacts!;
+    // A restart with unchanged source keeps earlier rules.
+    const kept = running && running.rules < NEWEST_RULES ? variantsOf(release) : [];
+    const file = kept.find(({ hash }) => hash === running!.hash) ?? release;
+    const { changed } = await deployWith(this.#client!, file, {
       // A copy takes long to start, and is worth it only for a migration.
-      onCopy: release.version > callerOf(this.#client!).latestFacts!.version,
+      onCopy: release.version > version,
       dropUnusedFields: true,
       confirmMigration,
-      onConverting,
+      onConverting: onNote,
+      onRules: onNote,
     });
     const [active, before] = changed ? await releasesWith(this.#client!) : [];
     if (active?.undoPosition !== undefined && before !== undefined) {

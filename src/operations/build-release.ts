@@ -1,16 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../agrona/internal.ts';
-import {
-  askingFor,
-  type Bundle,
-  checkRules,
-  loadRelease,
-  packRelease,
-  type Release,
-  runBundle,
-} from '../kit/code/release/mod.ts';
-import { type AnyService, versionsOf } from '../kit/definition/mod.ts';
+import { type Bundle, packRelease, type Release, runBundle } from '../kit/code/release/mod.ts';
+import { type AnyService, checkNames, versionsOf } from '../kit/definition/mod.ts';
 import { guardedLoad, installGuard } from '../platform/guard/mod.ts';
 import { AeronError } from '../platform/mod.ts';
 import { requireNode, storedPathOf } from '../platform/native/internal.ts';
@@ -23,11 +15,6 @@ const SOURCE_FRAME = /^ +at (?:.* \()?([^/(:][^(:]*):(\d+):(\d+)\)?$/gm;
 export interface BuildOptions {
   /** The name of the service, if the module exports several. */
   readonly name?: string | undefined;
-  /**
-   * The rules by which the release runs, from 1 to 3, which a cluster then adopts: see docs/reference/compatibility.md. By default, an
-   * existing cluster keeps its rules, and a new one gets the newest.
-   */
-  readonly rules?: number | undefined;
   /** Called with the absolute path of each source file before it is read, even if the build then fails. */
   readonly onFile?: (path: string) => void;
 }
@@ -41,12 +28,12 @@ export interface BuiltRelease {
 /**
  * Bundles the TypeScript or JavaScript module that exports a definition into a release, and checks that it loads. Does not check
  * types. Requires the package esbuild.
- * @throws AeronError BUILD_FAILED with the source line; INVALID_RELEASE if the result is too long; CONFIGURATION,
- *   RELEASE_LOAD_FAILED for `rules`
+ * @throws AeronError BUILD_FAILED with the source line; INVALID_RELEASE if the result is too long; CONFIGURATION for an unknown option
  */
-export async function buildRelease(entry: string, { name, rules, onFile }: BuildOptions = {}): Promise<BuiltRelease> {
+export async function buildRelease(entry: string, options: BuildOptions = {}): Promise<BuiltRelease> {
   requireNode('buildRelease');
-  const asked = checkRules(rules);
+  checkNames('buildRelease', options, { name: true, onFile: true });
+  const { name, onFile } = options;
   if (!statSync(entry, { throwIfNoEntry: false })?.isFile()) {
     throw new AeronError('BUILD_FAILED', `${entry} is not a file; name the module that exports the service`);
   }
@@ -54,12 +41,7 @@ export async function buildRelease(entry: string, { name, rules, onFile }: Build
   const root = packageRootOf(dirname(path)) ?? dirname(path);
   const bundle = await bundleService(path, root, onFile);
   const service = selectService(loadGuarded(bundle, entry, root), entry, name);
-  const built = packRelease({ ...bundle, name: service.name, version: service.version });
-  if (asked === undefined) {
-    return { release: built, service };
-  }
-  const release = askingFor(built, asked);
-  return { release, service: loadRelease(release) };
+  return { release: packRelease({ ...bundle, name: service.name, version: service.version }), service };
 }
 
 /** Returns the nearest directory with a package.json, starting at an absolute path. */

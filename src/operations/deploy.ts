@@ -1,12 +1,11 @@
 import { AeronError, printable } from '../agrona/internal.ts';
 import { callerOf } from '../kit/client/mod.ts';
-import { NEWEST_RULES, type Release, type Rules, rulesFor, rulesOf, withRules } from '../kit/code/release/mod.ts';
+import { CHANGE_OF_PARSE_INT, NEWEST_RULES, type Release, rulesOf, withRules } from '../kit/code/release/mod.ts';
 import {
   type Activation,
   acceptedBy,
   changeOfRules,
   declarationOf,
-  isPortableFile,
   lossSentence,
   type MigrationReport,
   NOT_SECURED,
@@ -27,8 +26,6 @@ const MAX_POLL_MS = 100;
 const MAX_ATTEMPTS = 5;
 /** One failover in a trial may be chance. After a second one, the trial is the likely cause. */
 const MAX_INTERRUPTED_TRIALS = 2;
-/** How often a deploy asks for the log format of releases, at intervals of `MAX_POLL_MS`. */
-const FORMAT_POLLS = 150;
 
 export interface ReleaseInfo extends Activation {
   readonly active: boolean;
@@ -36,7 +33,7 @@ export interface ReleaseInfo extends Activation {
   readonly stored: boolean;
   /** Set for a stored release whose results do not depend on the machine. */
   readonly portable?: true;
-  /** For the active release: its rules, from 1 to 3. Missing if the leader has an earlier aeron-ts. */
+  /** For the active release: its rules, from 1 to 3. */
   readonly rules?: number;
   /** Set if an image has replaced the release that an operator had chosen. A deploy of an earlier release counts as a rollback. */
   readonly replaced?: 'deploy' | 'rollback';
@@ -65,7 +62,7 @@ export interface RollbackOptions extends SwitchOptions {
 }
 
 export interface SwitchResult {
-  /** That of the file that the cluster runs, which differs from the given one if that has other rules. */
+  /** That of the file that the cluster runs, which differs from the given one if that was built with earlier rules. */
   readonly hash: string;
   readonly version: number;
   /** False after a dry run, and if the release was already active. */
@@ -82,11 +79,11 @@ interface Plan extends SwitchOptions {
   readonly onTrial?: () => void;
   /** Gets the progress of converting tables, in place of `onProgress`. */
   readonly onConverting?: (text: string) => void;
+  /** Told that the rules change, in place of `onProgress`. */
+  readonly onRules?: (text: string) => void;
 }
 
 interface DeployPlan extends Plan {
-  /** By default, those of the active release. */
-  readonly rules?: Rules | undefined;
   /** Called with the file that is deployed, after a successful trial and before the switch. */
   readonly review?: ((release: Release) => Promise<void>) | undefined;
 }
@@ -104,7 +101,7 @@ type Target = Pick<Release, 'hash' | 'version'> & { readonly bytes?: Uint8Array 
 
 /** Lists the switches, newest first, through a client of `connect`. */
 export async function releasesWith(client: object): Promise<ReleaseInfo[]> {
-  const { activations = [] } = (await sendIfSupported(client, { kind: 'list' })) ?? {};
+  const { activations = [] } = await send(client, { kind: 'list' });
   const { release } = callerOf(client).latestFacts!;
   return activations.map((each, index) => {
     const replaced = replacedBy(activations.slice(index));
@@ -113,9 +110,9 @@ export async function releasesWith(client: object): Promise<ReleaseInfo[]> {
   });
 }
 
-/** Returns the deploy that is under way. A cluster before log format 9 does not tell. */
+/** Returns the deploy that is under way. */
 export async function pendingDeployWith(client: object): Promise<ReleaseStatus['pending']> {
-  return (await sendIfSupported(client, { kind: 'list' }))?.pending;
+  return (await send(client, { kind: 'list' })).pending;
 }
 
 /**
@@ -157,22 +154,26 @@ export async function deployWith(client: object, release: Release, plan: DeployP
   }
   const known = await releasesWith(client);
   const { review, onProgress } = plan;
-  const file = withRules(release, plan.rules ?? rulesToKeep(release, known));
-  if (file.hash !== release.hash && plan.rules === undefined) {
-    const advice = rulesOf(file) < NEWEST_RULES ? ` For the newest, add --rules ${NEWEST_RULES}.` : '';
+  // Going back to a file is a rollback, which includes its rules.
+  const file = known.some(({ hash }) => hash === release.hash) ? release : withRules(release, NEWEST_RULES);
+  if (file.hash !== release.hash) {
     onProgress?.(
-      `The cluster keeps rules ${rulesOf(file)}, so ${nameOfRelease(release.hash)} is deployed as ${nameOfRelease(file.hash)}.${advice}`,
+      `${nameOfRelease(release.hash)} was built with earlier rules, and is deployed as ${nameOfRelease(file.hash)}.`,
     );
   }
+  tellRules(known[0], rulesOf(file), plan);
   return switchTo(client, file, known, plan, review && (() => review(file)));
 }
 
-function rulesToKeep(release: Release, known: readonly ReleaseInfo[]): Rules {
-  const [active] = known;
-  // An earlier aeron-ts names no rules, and knows only the first two.
-  const rules = (active?.rules as Rules | undefined) ?? (active?.stored ? (active.portable ? 2 : 1) : rulesOf(release));
-  const wasActive = known.some(({ hash }) => hash === release.hash);
-  return active?.hash === release.hash ? rulesOf(release) : rulesFor(release, rules, wasActive);
+/** @param rules those of the next release; of a stored file, the cluster tells only whether they are above 1 */
+function tellRules(active: ReleaseInfo | undefined, rules: number, { onProgress, onRules = onProgress }: Plan): void {
+  // A definition runs like a release with rules 1.
+  const before = active?.rules ?? (active?.stored === false ? rules : active?.portable ? Math.max(2, rules) : 1);
+  if (before > 1 !== rules > 1) {
+    onRules?.(changeOfRules(rules > 1));
+  } else if (before < rules) {
+    onRules?.(CHANGE_OF_PARSE_INT);
+  }
 }
 
 export async function rollBackWith(
@@ -202,6 +203,7 @@ export async function rollBackWith(
       `the cluster does not store the file of ${nameOfRelease(target.hash)}; restart the members with that file, or deploy it if the cluster is secured`,
     );
   }
+  tellRules(known[0], target.portable ? 2 : 1, plan);
   try {
     return await switchTo(client, target, known, { ...plan, dropUnusedFields: plan.dropUnusedFields ?? true });
   } catch (error) {
@@ -232,19 +234,12 @@ async function switchTo(
     }
     return { hash, version, changed: false, position: active.position };
   }
-  const isPortable = isPortableFile(target.bytes) || known.some((each) => each.hash === hash && each.portable);
-  if (active?.stored !== false && isPortable !== (active?.portable ?? false)) {
-    onProgress?.(changeOfRules(isPortable));
-  }
   const deploy = new Deploy(client, isStored ? { hash, version } : target, active?.hash, plan);
   const isLater = version > (active?.version ?? callerOf(client).latestFacts!.version);
   try {
     if (dryRun || review !== undefined || (isLater && plan.confirmMigration !== undefined)) {
       onProgress?.(`Trying ${nameOfRelease(hash)} on a copy of the state.`);
       await deploy.run(true);
-      if (isLater && active !== undefined && !deploy.hasReport) {
-        onProgress?.('The leader runs an earlier aeron-ts, which does not report what a migration loses.');
-      }
       await review?.();
     }
     if (dryRun) {
@@ -262,7 +257,6 @@ async function switchTo(
 
 /** The operator's side of `Releases`. */
 class Deploy {
-  hasReport: boolean = false;
   readonly #acceptedLosses: string[] = [];
   readonly #client: object;
   readonly #target: Target;
@@ -353,7 +347,6 @@ class Deploy {
         ? new AeronError('DATA_LOSS', `nothing was deployed, because ${lossSentence(report)}. ${advice}`)
         : new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');
     }
-    this.hasReport = true;
     this.#acceptedLosses.push(...acceptedBy(report));
   }
 
@@ -370,25 +363,7 @@ class Deploy {
       acceptedLosses: this.#acceptedLosses,
       reviews: this.#plan.dryRun ? 'only' : 'then deploys',
     } as const;
-    for (let poll = 0; poll < FORMAT_POLLS; poll++) {
-      const status = await sendIfSupported(this.#client, request);
-      if (status !== undefined) {
-        return status.id!;
-      }
-      if (this.#plan.dryRun) {
-        throw new AeronError(
-          'DEPLOY_REFUSED',
-          'the log still has the format of an earlier aeron-ts, which a dry run does not change. Deploy, or wait until all members ' +
-            'have run this aeron-ts for an hour',
-        );
-      }
-      await sendIfSupported(this.#client, { kind: 'enable' });
-      await this.#sleep(MAX_POLL_MS);
-    }
-    throw new AeronError(
-      'DEPLOY_REFUSED',
-      `for the first deploy, all members must be running with this aeron-ts. Also, ${NOT_SECURED.message}`,
-    );
+    return (await send(this.#client, request)).id!;
   }
 
   async #until(id: number, isReached: (stage: ReleaseStatus['stage']) => boolean): Promise<void> {
@@ -417,11 +392,4 @@ function sleep(ms: number, { scheduler }: Platform = defaultPlatform()): Promise
 
 function send(client: object, request: ReleaseRequest): Promise<ReleaseStatus> {
   return callerOf(client).call(RELEASE_CALL, request) as Promise<ReleaseStatus>;
-}
-
-/** Resolves with undefined if the format of the log has no releases. */
-function sendIfSupported(client: object, request: ReleaseRequest): Promise<ReleaseStatus | undefined> {
-  return send(client, request).catch((error) =>
-    AeronError.hasCode(error, 'UNKNOWN_CALL') ? undefined : Promise.reject(error),
-  );
 }

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { AeronError } from '../agrona/internal.ts';
-import { checkRules, parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
+import { parseRelease, type Release, readRelease } from '../kit/code/release/mod.ts';
 import { checkNames } from '../kit/definition/mod.ts';
 import type { WhatIf } from '../kit/history/mod.ts';
 import { nativePlatform } from '../platform/native/internal.ts';
@@ -34,8 +34,6 @@ export interface DeployOptions extends SwitchOptions {
    * That copies the state and the log to this machine, and runs the cluster's code here.
    */
   readonly compare?: boolean | undefined;
-  /** The rules that the cluster adopts, from 1 to 3: see docs/reference/compatibility.md. By default, it keeps its own. */
-  readonly rules?: number | undefined;
   /** For that comparison in a cluster that has no release yet: the module that its members run. */
   readonly service?: string | undefined;
   /** Called with the comparison, before the switch and in a dry run. Return false to cancel the deploy. */
@@ -51,15 +49,14 @@ export async function deploy(
   file: string | URL | Uint8Array,
   options: DeployOptions,
 ): Promise<DeployResult> {
-  checkNames('deploy', options, { ...SWITCH_OPTIONS, compare: true, rules: true, service: true, confirm: true });
-  const rules = checkRules(options.rules);
+  checkNames('deploy', options, { ...SWITCH_OPTIONS, compare: true, service: true, confirm: true });
   const release =
     file instanceof Uint8Array ? parseRelease(new Uint8Array(file)) : readRelease(String(file), nativePlatform().files);
   const { compare = true, confirm, dryRun, service, onProgress = () => {} } = options;
   const { signal } = admin;
   return withClient(admin, async (client) => {
     if (!compare) {
-      return { ...(await deployWith(client, release, { ...options, rules, signal })), comparison: undefined };
+      return { ...(await deployWith(client, release, { ...options, signal })), comparison: undefined };
     }
     const [active] = await releasesWith(client);
     return withTemporaryDirectory(async (directory) => {
@@ -83,7 +80,7 @@ export async function deploy(
         }
       };
       try {
-        return { ...(await deployWith(client, release, { ...options, rules, signal, onTrial, review })), comparison };
+        return { ...(await deployWith(client, release, { ...options, signal, onTrial, review })), comparison };
       } finally {
         await calls?.[Symbol.asyncDispose]();
       }

@@ -8,15 +8,12 @@ import { note } from '../output/history-output.ts';
 import { releaseText } from '../output/release-output.ts';
 
 /** `aeron build [source]`: writes a release, and prints only its path to standard output. */
-export async function build({
-  flags,
-  words,
-}: CommandLine<{ out: string; name: string; rules: number }>): Promise<number> {
+export async function build({ flags, words }: CommandLine<{ out: string; name: string }>): Promise<number> {
   if (words.length > 1) {
     throw new UsageError('takes one file, as in: aeron build src/ledger.ts');
   }
-  const { out = 'build/releases', name, rules } = flags;
-  const { release } = await buildRelease(words[0] ?? findServiceSource(), { name, rules });
+  const { out = 'build/releases', name } = flags;
+  const { release } = await buildRelease(words[0] ?? findServiceSource(), { name });
   const path = out.endsWith('.release') ? out : join(out, `${release.hash}.release`);
   try {
     mkdirSync(dirname(path), { recursive: true });

@@ -9,7 +9,7 @@ import { note, printLines } from '../output/history-output.ts';
 import { printComparison, printSwitch } from '../output/release-output.ts';
 
 type Line = AdminLine<
-  Record<'dry-run' | 'yes' | 'no-compare' | 'cancel', boolean> & Record<'name' | 'service', string> & { rules: number }
+  Record<'dry-run' | 'yes' | 'no-compare' | 'cancel', boolean> & Record<'name' | 'service', string>
 >;
 
 const CANCEL_OUTCOMES = {
@@ -39,7 +39,6 @@ export async function deploy(line: Line): Promise<number> {
   const result = await new ClusterAdmin(options).deploy(release, {
     dryRun,
     compare: !flags['no-compare'],
-    rules: flags.rules,
     service: flags.service,
     onProgress: note,
     confirmMigration(report) {

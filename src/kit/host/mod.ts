@@ -45,7 +45,6 @@ export {
   type Activation,
   CANCELLED,
   changeOfRules,
-  isPortableFile,
   joined,
   NOT_SECURED,
   nameOfRelease,

@@ -1,18 +1,15 @@
 import { MemberDirectory, readIdentityRecord } from '../../cluster/files/mod.ts';
 import type { FileSystem } from '../../platform/mod.ts';
 import {
+  CHANGE_OF_PARSE_INT,
   clearRestoreMark,
   hasRestoreMark,
   keepRelease,
-  NEWEST_RULES,
   type Release,
   type ReleaseStore,
-  type Rules,
   readRelease,
   restoredIn,
-  rulesFor,
-  rulesOf,
-  withRules,
+  variantsOf,
 } from '../code/release/mod.ts';
 import { COMPARING_IMAGES } from '../encoding/mod.ts';
 import {
@@ -42,10 +39,10 @@ interface Situation {
  *     the first one after a restore                  a record as installed, without a switch
  *     the installed file                             nothing
  *     the program that was refused                   nothing
- *     the active program                             a record as installed; a switch if it asks for other rules
+ *     the active program                             a record as installed
  *     the installed program, or that of the backup   nothing
  *     not comparable, and an operator has chosen     nothing
- *     another program                                a switch, with the rules of the cluster unless it asks for others
+ *     another program                                a switch, with the newest rules, or with those by which it has run before
  *
  * A rebuilt image leaves no trace in the log, so an earlier aeron-ts still finds its own build installed after a downgrade.
  */
@@ -55,8 +52,8 @@ export class MemberImage implements Image {
   readonly #store: ReleaseStore;
   readonly #programs: KnownPrograms;
   readonly #files: FileSystem;
-  /** The image as the cluster would run it. */
-  readonly #variants = new Map<Rules, Release>();
+  /** The image with each of the rules, oldest first. */
+  #variants: readonly Release[] | undefined;
   /** The hashes of files that are known to have the program of the image. */
   readonly #same = new Set<string>();
 
@@ -98,20 +95,26 @@ export class MemberImage implements Image {
     return isPending ? { isPending, facts: { version: own.version, stage: 'waiting', reason } } : request;
   }
 
-  onInstalled({ activations }: ReleaseTable, directory: string, position: number): string[] {
+  onInstalled(table: ReleaseTable, directory: string, position: number): string[] {
     if (hasRestoreMark(directory, this.#files) && position > this.#forkPosition(directory)) {
       clearRestoreMark(directory, this.#files);
     }
-    const [active, before] = activations;
-    const replaced = active?.position === position ? replacedBy(activations) : undefined;
-    // A rollback is refused after a migration.
-    const advice = active?.version === before?.version ? '. To return to that, run `aeron rollback`' : '';
-    return replaced === undefined
-      ? []
-      : [
-          `${nameOfRelease(active!.hash)} from the image has changed code, and replaces the ${replaced} of ` +
-            `${nameOfRelease(before!.hash)} by '${before!.by}'${advice}`,
-        ];
+    const [active, before] = table.activations;
+    if (active?.position !== position || before === undefined) {
+      return [];
+    }
+    const notices: string[] = [];
+    const replaced = replacedBy(table.activations);
+    if (replaced !== undefined) {
+      // A rollback is refused after a migration.
+      const advice = active.version === before.version ? '. To return to that, run `aeron rollback`' : '';
+      notices.push(
+        `${nameOfRelease(active.hash)} from the image has changed code, and replaces the ${replaced} of ` +
+          `${nameOfRelease(before.hash)} by '${before.by}'${advice}`,
+      );
+    }
+    const [from, to] = [before, active].map(({ hash }) => this.#programs.rulesOf(hash, table, directory));
+    return from === 2 && to === 3 ? [...notices, CHANGE_OF_PARSE_INT] : notices;
   }
 
   #decide(situation: Situation): ImageRequest {
@@ -128,38 +131,32 @@ export class MemberImage implements Image {
     if (this.#own.hash === installed && !lacksFile) {
       return {};
     }
-    const rulesOfFile = (hash: string | undefined): Rules | undefined =>
-      hash === undefined ? undefined : this.#programs.rulesOf(hash, table, directory);
-    const activeRules = rulesOfFile(active.hash) ?? rulesOf(this.#own);
-    const wasActive = table.activations.some(({ hash }) => hash === this.#own.hash);
-    const rules = rulesFor(this.#own, activeRules, wasActive);
-    const file = this.#variant(rules);
+    const file = this.#fileFor(table);
     const toRefused = compare(refused?.hash);
-    if (toRefused === 'same' && rulesOfFile(refused!.hash) === rulesOf(file)) {
+    // An image that only had other rules may have been refused while its program runs.
+    if (toRefused === 'same' && (refused!.isSuperseded || compare(active.hash) !== 'same')) {
       return this.#refused(table);
     }
     const [toActive, toInstalled, toBackup] = [compare(active.hash), compare(installed), compare(ofBackup)];
     if ([toRefused, toActive, toInstalled, toBackup].includes('pending')) {
       return {};
     }
-    const asksForRules = rules !== activeRules && rules !== rulesOfFile(installed);
-    if (toActive === 'same' && !asksForRules) {
+    if (toActive === 'same') {
       // The usual image must not count as a new one after a start with the release of the backup.
       const isNews = (toInstalled !== 'same' || lacksFile) && (toBackup !== 'same' || active.by === 'members');
       const running = isNews && this.#store.find(active.hash, table.files.get(active.hash), directory);
       return running ? { file: running } : {};
     }
-    if (toActive !== 'same' && (toInstalled === 'same' || toBackup === 'same')) {
+    if (toInstalled === 'same' || toBackup === 'same') {
       const what = toInstalled === 'same' ? 'the last image' : 'the restored backup';
-      const advice = asksForRules ? `. To change its rules, deploy its code with --rules ${rules}` : '';
       return {
-        notice: `${this.#title} has the same code as ${what}, so ${nameOfRelease(active.hash)} keeps running${advice}`,
+        notice: `${this.#title} has the same code as ${what}, so ${nameOfRelease(active.hash)} keeps running`,
       };
     }
     const isChosen = active.by !== 'members' || active.hash !== installed;
     const unknown =
       toInstalled === 'unknown' ? installed : toRefused === 'unknown' && refused!.isSuperseded && refused!.hash;
-    if (isChosen && unknown && toActive !== 'same') {
+    if (isChosen && unknown) {
       return this.#undecided(situation, unknown, file);
     }
     return this.#switchTo(file, directory);
@@ -188,14 +185,10 @@ export class MemberImage implements Image {
   }
 
   #switchTo(file: Release, directory: string): ImageRequest {
-    if (file.hash === this.#own.hash) {
-      return { file };
+    if (file.hash !== this.#own.hash) {
+      keepRelease(file, directory, this.#files);
     }
-    keepRelease(file, directory, this.#files);
-    const notice =
-      `${this.#title} is shipped as ${nameOfRelease(file.hash)}, which keeps rules ${rulesOf(file)} of this cluster. For the ` +
-      `newest, build it with \`aeron build --rules ${NEWEST_RULES}\` (see docs/reference/compatibility.md)`;
-    return { file, ...(rulesOf(file) < NEWEST_RULES && { notice }) };
+    return { file };
   }
 
   #refused({ refused }: ReleaseTable): ImageRequest {
@@ -203,11 +196,15 @@ export class MemberImage implements Image {
     return refused!.isSuperseded ? {} : { facts: { version: this.#own.version, stage: 'stuck', reason } };
   }
 
-  #variant(rules: Rules): Release {
-    const variant = this.#variants.get(rules) ?? withRules(this.#own, rules);
-    this.#variants.set(rules, variant);
-    this.#same.add(variant.hash);
-    return variant;
+  /** Returns the image as the cluster would run it. Going back to an earlier image is a rollback, which includes its rules. */
+  #fileFor({ activations }: ReleaseTable): Release {
+    this.#variants ??= variantsOf(this.#own);
+    const variants = this.#variants;
+    for (const { hash } of variants) {
+      this.#same.add(hash);
+    }
+    const earlier = activations.flatMap(({ hash }) => variants.filter((each) => each.hash === hash));
+    return earlier[0] ?? variants.at(-1)!;
   }
 
   /** Returns the hash of the release that was active at the last restore. The table forgets it after a hundred switches. */

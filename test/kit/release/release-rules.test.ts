@@ -11,12 +11,12 @@ export const shop = defineService({ name: 'shop', commands: {},
   state() { ${state} } });
 `;
 
-async function build(state: string, rules?: number) {
+async function build(state: string) {
   using project = new SourceProject({ 'shop.js': serviceWith(state) });
-  return (await buildRelease(project.pathOf('shop.js'), { rules })).release;
+  return (await buildRelease(project.pathOf('shop.js'))).release;
 }
 
-describe('A release that is repacked with other rules', () => {
+describe('A release that 0.7.0 has repacked with earlier rules', () => {
   it('computes the same, also in code that it compiles', async () => {
     const built = await build(`const cube = (x) => { const power = () => x ** 3; return power(); };
       return [2n ** 3n, parseInt('12'), new Function('return ' + cube)()(2), cube.constructor === Function];`);
@@ -28,7 +28,7 @@ describe('A release that is repacked with other rules', () => {
   });
 
   it('keeps its source lines', async () => {
-    assert.throws(loadRelease(await build("throw new Error('no');", 1)).state, { stack: /shop\.js:3:19/ });
+    assert.throws(loadRelease(withRules(await build("throw new Error('no');"), 1)).state, { stack: /shop\.js:3:19/ });
   });
 
   it('is found and kept by an unsecured standby that was given the image', async () => {
@@ -48,10 +48,8 @@ describe('A release that is repacked with other rules', () => {
 });
 
 describe('The option rules', () => {
-  it('is refused beyond the newest', async () => {
-    await assert.rejects(build('', 4), {
-      code: 'CONFIGURATION',
-      message: /rules \(--rules\) = 4 must be from 1 to 3; omit it/,
-    });
+  it('is refused, because a release gets the newest', async () => {
+    const options = { name: 'shop', rules: 1 };
+    await assert.rejects(buildRelease('shop.js', options), { code: 'CONFIGURATION', message: /has no 'rules'/ });
   });
 });

@@ -51,7 +51,7 @@ it('A service that cd6ada45 has stored takes its first deploy without a restart'
   const operator = { members, credentials: JSON.stringify(issue('operator:ops')) };
   await using client = await connect<Book>(operator);
   const admin = new ClusterAdmin(operator);
-  await assert.rejects(admin.deploy(release.bytes, { dryRun: true }), { message: /format of an earlier aeron-ts/ });
+  assert.equal((await admin.deploy(release.bytes, { dryRun: true })).changed, false);
   assert.equal((await admin.deploy(release.bytes)).changed, true);
   assert.equal(await client.all(), JSON.parse(readFileSync(`${STORED}.json`, 'utf8')).all);
 

@@ -123,32 +123,39 @@ describe('An image with changed code', () => {
   });
 });
 
-describe('The rules of a cluster', () => {
-  for (const [tool, rules, key, members] of [
-    ['65bcaec4', 1, null, 3],
-    ['65bcaec4', 1, MEMBER, 1],
-    ['ab2abc82', 2, null, 1],
+describe('Earlier rules', () => {
+  for (const [rules, key, members] of [
+    [1, null, 3],
+    [1, MEMBER, 1],
+    [2, null, 1],
   ] as const) {
-    it(`stay those of ${tool} with changed images, until one asks (${key ? '' : 'un'}secured)`, async () => {
-      const [image, changed] = [await buildFees(tool, 1), await buildFees('today', 2)];
-      const [asking, later] = [await buildFees('today', 2), await buildFees('today', 3)];
-      const { site, open, ship, warnings } = releaseSite({ image, key, members });
+    it(`${rules} stay with unchanged source, end with changed code, and return with its image (${key ? '' : 'un'}secured)`, async () => {
+      const [image, changed] = [await buildFees('today', 1), await buildFees('today', 2)];
+      const rebuilt = await buildFees('today', 1, COMMENT);
+      // As 0.7.0 has stored the image.
+      const stored = withRules(image, rules);
+      const { site, open, ship, warnings } = releaseSite({ image: stored, key, members });
       await site.play(async () => {
         const { client, list } = await open();
         const afterShipping = async (release: typeof image) => {
           await ship(release);
-          return [(await client.pay()).fee, (await list())[0]!.rules];
+          const [active] = await list();
+          return [(await client.pay()).fee, active!.rules, active!.hash];
         };
-        assert.deepEqual(await afterShipping(changed), [2, rules]);
-        assert.match(warnings.join(), new RegExp(`keeps rules ${rules} of this cluster.*aeron build --rules 3`));
-        assert.deepEqual(await afterShipping(asking), [2, 3]);
-        assert.deepEqual(await afterShipping(later), [3, 3]);
-        assert.deepEqual(await afterShipping(image), [1, rules], 'an earlier image is a rollback');
+        assert.deepEqual(await afterShipping(image), [1, rules, stored.hash]);
+        assert.deepEqual(await afterShipping(rebuilt), [1, rules, stored.hash]);
+        assert.doesNotMatch(warnings.join(), /rules/);
+        assert.deepEqual(await afterShipping(changed), [2, 3, changed.hash]);
+        assert.match(
+          warnings.join(),
+          rules === 1 ? /changes the rules: local time is UTC/ : /changes the rules.*parseInt/,
+        );
+        assert.deepEqual(await afterShipping(image), [1, rules, stored.hash]);
       });
     });
   }
 
-  it('stay with an image of an earlier tool, which the cluster has never run', async () => {
+  it('do not come with an image of an earlier tool, which the cluster has never run', async () => {
     const [image, old] = [await buildFees('today', 1), await buildFees('65bcaec4', 2)];
     const { site, open, ship } = releaseSite({ members: 1, image });
     await site.play(async () => {
@@ -158,32 +165,37 @@ describe('The rules of a cluster', () => {
     });
   });
 
-  it('stay at a deploy, unless that asks for others', async () => {
-    const [image, changed] = [await buildFees('65bcaec4', 1), await buildFees('today', 2)];
-    const [stale, library] = [
-      await buildFees('today', 1),
-      feesRelease(5, { before: 'require("node:tty");' }),
-    ];
-    const { site, open, ship, warnings } = releaseSite({ members: 1, image });
-    await site.play(async () => {
-      const { client, deploy, list } = await open();
-      const notes: string[] = [];
-      const { hash } = await deploy(changed, { onProgress: (text) => notes.push(text) });
-      assert.deepEqual([(await client.pay()).fee, (await list())[0]!.rules, (await list())[0]!.hash], [2, 1, hash]);
-      assert.match(notes.join(), /keeps rules 1.*add --rules 3/);
-      assert.doesNotMatch(notes.join(), /changes the rules/);
-      assert.equal((await deploy(changed)).changed, false);
+  for (const [tool, rules, change] of [
+    ['65bcaec4', 1, /changes the rules: local time is UTC/],
+    ['ab2abc82', 2, /changes the rules.*parseInt/],
+  ] as const) {
+    it(`${rules} end at a deploy, which says so, and return with a rollback`, async () => {
+      const [image, old, changed] = [await buildFees(tool, 1), await buildFees(tool, 2), await buildFees('today', 3)];
+      const { site, open } = releaseSite({ members: 1, image });
+      await site.play(async () => {
+        const { client, deploy, rollback, list } = await open();
+        const active = async () => [(await client.pay()).fee, (await list())[0]!.rules];
+        const notesOf = async (release: typeof image, dryRun = false): Promise<string> => {
+          const notes: string[] = [];
+          await deploy(release, { dryRun, onProgress: (text) => notes.push(text) });
+          return notes.join();
+        };
+        assert.equal(await notesOf(image), '');
+        assert.match(await notesOf(changed, true), change);
+        assert.deepEqual(await active(), [1, rules]);
+        assert.match(await notesOf(changed), change);
+        assert.deepEqual(await active(), [3, 3]);
+        await rollback();
+        assert.deepEqual(await active(), [1, rules]);
 
-      await ship(stale);
-      assert.equal((await client.pay()).fee, 2, 'an image that only asks for rules undoes no deploy');
-      assert.match(warnings.join(), /To change its rules, deploy its code with --rules 3/);
-
-      await assert.rejects(deploy(library), { code: 'RELEASE_LOAD_FAILED', message: /node:tty.*--rules/ });
-      await deploy(library, { rules: 3, onProgress: (text) => notes.push(text) });
-      assert.match(notes.join(), /changes the rules/);
-      assert.deepEqual([(await client.pay()).fee, (await list())[0]!.rules], [5, 3]);
+        assert.match(await notesOf(old), /was built with earlier rules.*changes the rules/);
+        assert.deepEqual(await active(), [2, 3]);
+        assert.doesNotMatch(await notesOf(changed), /rules/);
+        await deploy(image);
+        assert.deepEqual(await active(), [1, rules], 'a deploy of an earlier release is a rollback');
+      });
     });
-  });
+  }
 });
 
 describe('After a restore', () => {

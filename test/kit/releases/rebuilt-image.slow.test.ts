@@ -19,7 +19,7 @@ const source = (price: number) =>
     `state: () => ({}), commands: { offer: () => [${price} ** 2, new Date('2027-01-01T12:00').getUTCHours()] }`,
   );
 
-it('An unsecured cluster of 65bcaec4 keeps its zone through rebuilds and a downgrade, until a build asks', {
+it('An unsecured cluster of e501a48d keeps its zone through a rebuild and a downgrade, until its code changes', {
   skip: skipWithoutHistory(),
 }, async (test) => {
   const earlier = earlierRelease()!;
@@ -46,11 +46,11 @@ it('An unsecured cluster of 65bcaec4 keeps its zone through rebuilds and a downg
     member = new Child('member', process.execPath, [program, dist, image, options], { TZ: 'Europe/Berlin' });
     driver = (await member.line(/^started with/, PATIENCE_MS)).split(' ').at(-1)!;
   };
-  const rollOut = async () => {
+  const rollOut = async (dist: string) => {
     const notes: string[] = [];
     await new ClusterAdmin({ members }).rollout({
       release: image,
-      replace: () => restart(TODAY),
+      replace: () => restart(dist),
       onProgress: (text) => notes.push(text),
     });
     return notes.at(-1)!;
@@ -60,24 +60,23 @@ it('An unsecured cluster of 65bcaec4 keeps its zone through rebuilds and a downg
     return await client['offer']!();
   };
 
-  await build(earlier);
+  await build(earlier, '--rules', '1');
   await restart(earlier);
-  assert.deepEqual(await offer(), [1, 11]);
-  await build(TODAY);
-  await restart(TODAY);
-  assert.match(await rollOut(), /runs release \w+, which has the code of release/);
-  assert.match(await aeron(TODAY, 'releases', members[0]!), /status\n.* active; rules 1\n?$/);
-
   project.write('bank.ts', source(2));
-  await build(TODAY);
-  await rollOut();
-  assert.deepEqual(await offer(), [4, 11]);
   await build(earlier);
-  await restart(earlier);
-  assert.deepEqual(await offer(), [4, 11], 'the earlier version loads the repacked file');
+  await rollOut(earlier);
+  assert.deepEqual(await offer(), [4, 11], 'the earlier version has repacked the image');
 
-  await build(TODAY, '--rules', '3');
-  await restart(TODAY);
+  await build(TODAY);
+  assert.match(await rollOut(TODAY), /runs release \w+, which has the code of release/);
+  assert.match(await aeron(TODAY, 'releases', members[0]!), /status\n.* active; rules 1\n/);
+  assert.deepEqual(await offer(), [4, 11]);
+  await restart(earlier);
+  assert.deepEqual(await offer(), [4, 11]);
+
+  project.write('bank.ts', source(3));
+  await build(TODAY);
+  await rollOut(TODAY);
   await member!.line(/changes the rules/, PATIENCE_MS);
-  assert.deepEqual(await offer(), [4, 12]);
+  assert.deepEqual(await offer(), [9, 12]);
 });

@@ -38,9 +38,7 @@ export function loadRelease(release: Release, options: LoadOptions = {}): AnySer
     }
     return service;
   } catch (cause) {
-    const lacksStub = release.format === 1 && messageOf(cause).startsWith("'node:");
-    const advice = lacksStub ? '. A library may import it from rules 2 on: ask for them with --rules' : '';
-    const message = `release ${hash.slice(0, 12)} failed to load: ${messageOf(cause)}${advice}`;
+    const message = `release ${hash.slice(0, 12)} failed to load: ${messageOf(cause)}`;
     throw new AeronError('RELEASE_LOAD_FAILED', message, { cause });
   }
 }

@@ -17,11 +17,9 @@ export { ownWordsOf } from './own-words.ts';
 export { type Bundle, MAX_RELEASE_LENGTH, packRelease, parseRelease, type Release } from './release-file.ts';
 export { COMPILE, POWER } from './release-globals.ts';
 export {
-  askingFor,
-  checkRules,
+  CHANGE_OF_PARSE_INT,
   NEWEST_RULES,
   type Rules,
-  rulesFor,
   rulesOf,
   variantsOf,
   withRules,

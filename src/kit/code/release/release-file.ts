@@ -11,8 +11,7 @@ import { AeronError } from '../../../platform/mod.ts';
  *
  * The format names the rules by which the code runs. In format 1 it shares the globals, the time zone and the `Math` of its
  * thread. In format 2 it has its own: see `release-globals.ts`. If the second line has `"portableParseInt":true`, that includes
- * `parseInt`. Earlier versions of aeron-ts ignore it, which changes no result on x64. They also ignore `rules` and `converted`
- * in that line, which do not affect how the code runs: see `release-rules.ts`.
+ * `parseInt`. `converted` and `rules` in that line do not affect how the code runs: see `release-rules.ts`.
  */
 const FORMAT = 2;
 const FIRST_LINE = /^\/\/ aeron-ts release (\d+) ([0-9a-f]{64})\n/;
@@ -46,8 +45,6 @@ export interface Bundle {
 
 /** What the header says about the origin of a file. */
 interface Origin {
-  /** The rules that its author has asked for. */
-  readonly rules?: number | undefined;
   /** Set if its code was built for the other format. */
   readonly converted?: true | undefined;
 }
@@ -60,10 +57,9 @@ export function packRelease({
   map = null,
   portableParseInt,
   format = FORMAT,
-  rules,
   converted,
 }: Bundle & Origin & Pick<Release, 'name' | 'version' | 'format'>): Release {
-  const header = { converted, name, version, portableParseInt, rules };
+  const header = { converted, name, version, portableParseInt };
   const body = [COMMENT + JSON.stringify(header), COMMENT + JSON.stringify(map), code].join('\n');
   return parseRelease(new TextEncoder().encode(`// aeron-ts release ${format} ${hashOf(format, body)}\n${body}`));
 }
@@ -103,9 +99,8 @@ export function parseRelease(bytes: Uint8Array, origin = 'the release'): Release
   return { hash, format: Number(format), name, version, bytes };
 }
 
-export function originOf({ bytes }: Release): Origin {
-  const { rules, converted } = headerOf(bytes.subarray(bytes.indexOf(NEWLINE) + 1));
-  return { rules: typeof rules === 'number' ? rules : undefined, converted: converted === true || undefined };
+export function isConverted({ bytes }: Release): boolean {
+  return headerOf(bytes.subarray(bytes.indexOf(NEWLINE) + 1))['converted'] === true;
 }
 
 export function bundleOf(release: Release): Bundle {

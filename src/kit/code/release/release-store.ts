@@ -86,7 +86,7 @@ export class ReleaseStore {
     const kept = keptPath(directory, hash);
     const nearby = program === undefined ? [] : [`${dirname(pathOf(program))}/${hash}.release`];
     const path = (isProgramOnly ? nearby : [kept, ...nearby]).find((each) => this.#files.exists(each));
-    // The members may run the given file by the rules of their cluster.
+    // The members may have stored the given file with other rules.
     const release =
       path === undefined
         ? given && variantsOf(given).find((each) => each.hash === hash)

@@ -420,7 +420,7 @@ export class Releases {
 }
 
 /** Whether these bytes begin a release file of format 2, which earlier versions of aeron-ts cannot load. */
-export function isPortableFile(bytes: Uint8Array | undefined): boolean {
+function isPortableFile(bytes: Uint8Array | undefined): boolean {
   return new TextDecoder().decode(bytes?.subarray(0, PORTABLE_HEAD.length)) === PORTABLE_HEAD;
 }
 
