@@ -94,7 +94,7 @@ has its default. \`aeron media-driver\` and the other commands also accept prope
 \`-Dname=value\`, which take precedence over environment variables. Sizes can be written with k, m and g, durations with
 ns, us, ms and s. A misspelt name is an error that suggests the most similar one.
 
-Properties files have Java's format: a line for each option, such as \`aeron.dir=/dev/shm/aeron\`. Write whole paths:
+Properties files are in UTF-8, and have Java's format: a line for each option, such as \`aeron.dir=/dev/shm/aeron\`. Write whole paths:
 only a shell replaces \`~\` and \`$HOME\`.
 
 ${COMPONENTS.map(([title, table]) => `## ${title}\n\n${renderOptionTable(table)}`).join('\n')}

@@ -58,7 +58,6 @@ export async function startMonitorServer(
   return {
     url: `http://${bound.family === 'IPv6' ? `[${bound.address}]` : bound.address}:${bound.port}`,
     close: () => {
-      // On Node.js 20.10, `close` does not return the server.
       server.close();
       server.closeAllConnections();
     },

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
+import { parse } from 'acorn';
 import { AERON_MAIN, ROOT } from '../../scripts/run.ts';
 
 describe('The aeron command line', () => {
@@ -62,6 +63,12 @@ describe('The aeron command line', () => {
     const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${pretend}` };
     const { status, stderr } = aeronWith(env, 'help');
     assert.deepEqual([status, stderr], [1, 'aeron: Node.js 24.24.1 is too old; install Node.js 26 or later\n']);
+    // Such a version parses the first file, and would also parse its static imports.
+    const { body } = parse(readFileSync(join(ROOT, 'build/dist/aeron.js'), 'utf8'), {
+      ecmaVersion: 2022,
+      sourceType: 'module',
+    });
+    assert(body.every(({ type }) => type !== 'ImportDeclaration'));
   });
 
   it('prints help and version wherever these flags are', () => {

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -62,10 +61,6 @@ export class S3Client {
   constructor(settings: S3Settings, options: S3ClientOptions) {
     this.#settings = settings;
     this.#options = options;
-    if (options.signal !== undefined) {
-      // Each open request listens, and Node.js 20 takes more than ten for a leak.
-      setMaxListeners(0, options.signal);
-    }
   }
 
   /** The store's time, to within a few minutes. */
