@@ -34,7 +34,11 @@ export const LIMITS: ReadonlyArray<readonly string[]> = [
   ['Waiting slow queries', '1,000, or 16 MiB', '', '`QUERY_FAILED`'],
   ['Characters in an idempotency key', count(MAX_KEY_LENGTH), '', '`INVALID_IDEMPOTENCY_KEY`'],
   ['Idempotency key storage', ...ofService('maxKeysLength', size), '`TOO_MANY_KEYS`'],
-  ['Idempotency key lifetime', ...ofService('keyTimeoutMs', time), 'A retry is applied again'],
+  [
+    'Idempotency key lifetime',
+    ...ofService('keyTimeoutMs', (ms) => `${time(ms)}, and a week while there is room`),
+    'A retry is applied again',
+  ],
   ['Connected clients', '4,000', '`maxConcurrentSessions`', '`connect` waits'],
   ['Remembered clients', ...ofService('maxClients'), 'The longest silent one is evicted'],
   ['Client silence', ...ofService('clientTimeoutMs', time), 'Evicted; open calls get `CLIENT_FORGOTTEN`'],

@@ -29,7 +29,6 @@ const SHAPE: ServiceReport = {
   clients: [{ name: '', connections: 0, ...COUNTED, ...TIME_USE }],
   suspended: [''],
   waitingTimers: [{ name: '', code: '', count: 0 }],
-  failedTimers: [{ name: '', code: '', count: 0, lastMs: 0 }],
   effects: {
     pausedBy: '',
     kinds: [{ name: '', waiting: 0, running: 0, gaveUp: 0, maxPending: 0, oldestMs: 0, lacksWorker: false, kept: 0 }],
@@ -39,7 +38,6 @@ const SHAPE: ServiceReport = {
 const OPTIONAL = new Set([
   'suspended',
   'waitingTimers',
-  'failedTimers',
   'effects',
   'pausedBy',
   'kept',

@@ -931,6 +931,10 @@ export const ERROR_CODES = {
     'The cluster was restored or recovered while a call was in flight. The call was applied once or not at all.',
     'Query the state, or repeat the call with its idempotency key.',
   ],
+  TIMER_KEY_IN_USE: [
+    'A handler has scheduled a timer with the key of a pending timer of another name.',
+    'Give each timer its own key, or call `ctx.cancel(key)` first.',
+  ],
   TIME_UNIT: [
     'The log or the snapshot uses another time unit than the clock of this member.',
     'Use the same `clusterClock` on all members.',

@@ -22,10 +22,8 @@ export interface ServiceReport {
   readonly effects?: EffectsReport;
   /** The handlers that do not run since a skip, such as "timer 'sweep'"; missing if there is none. */
   readonly suspended?: readonly string[];
-  /** The timers that have met a limit, and will run again; missing if there is none. */
+  /** The timers that have failed, and will run again; missing if there is none. */
   readonly waitingTimers?: readonly TimerFailures[];
-  /** The runs of timers that have failed for good since the member started, with the cluster time and code of the last one. */
-  readonly failedTimers?: ReadonlyArray<TimerFailures & { readonly lastMs: number }>;
 }
 
 interface TimerFailures {

@@ -12,6 +12,7 @@ import type {
   Validator,
   WithOptionalLog,
 } from './handler.ts';
+import { notingKeyTimeout } from './key-lifetime.ts';
 import { notingResultLength } from './query-length.ts';
 import { withRowSteps } from './row-steps.ts';
 import type { AnyService, Definition, Service, ServiceLimits } from './service.ts';
@@ -177,7 +178,10 @@ export function defineService<
     hidden: [],
     ...definition,
     migrate: withRowSteps(definition.migrate ?? {}),
-    limits: notingResultLength({ ...DEFAULT_LIMITS, ...definition.limits }, definition.limits),
+    limits: notingKeyTimeout(
+      notingResultLength({ ...DEFAULT_LIMITS, ...definition.limits }, definition.limits),
+      definition.limits,
+    ),
   };
   // Stored code may state a `strictness`.
   const { strictness: _, ...named }: typeof definition & { readonly strictness?: unknown } = definition;

@@ -113,7 +113,7 @@ type Unchanged<Value> = Value extends string | number | bigint | boolean | Date 
         : Value;
 
 export interface TimerOptions {
-  /** Identifies the timer for `cancel`. Scheduling another timer with the same key replaces it. */
+  /** Identifies the timer for `cancel`. Scheduling the same timer with this key again replaces it; a timer of another name fails. */
   readonly key?: string;
 }
 

@@ -36,6 +36,7 @@ export type {
   Validator,
 } from './handler.ts';
 export { isHidden } from './hidden.ts';
+export { keyLifetimeMs } from './key-lifetime.ts';
 export { type Method, warnOfMisplacedOptions } from './misplaced-options.ts';
 export { type ContextOf, definePart, mergeParts, type ServicePart, type StateOf } from './parts.ts';
 export { maxQueryLength } from './query-length.ts';

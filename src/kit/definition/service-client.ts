@@ -65,7 +65,7 @@ export interface CallOptions<Who = AnyUser> {
    */
   readonly deadline?: Duration | undefined;
   /**
-   * Makes a command safe to repeat, even from another process: for `limits.keyTimeoutMs`, the service answers calls with this
+   * Makes a command safe to repeat, even from another process: for a week by default (`limits.keyTimeoutMs`), the service answers calls with this
    * key with the result or rejection of the first one. It has 1 to 255 characters; use a new UUID for each new call. Queries
    * ignore it.
    */

@@ -113,7 +113,10 @@ export interface ServiceLimits {
   readonly clientTimeoutMs: number;
   /** The maximum number of results kept for one client until it acknowledges them. 4096 by default. */
   readonly maxInFlight: number;
-  /** How long the outcome of a call with an idempotency key is remembered, in milliseconds of cluster time. One hour by default. */
+  /**
+   * How long the outcome of a call with an idempotency key is remembered, in milliseconds with a leader. By default, a key stays for
+   * a week, and after its first hour gives way when room or memory is needed.
+   */
   readonly keyTimeoutMs: number;
   /**
    * The memory for idempotency keys, in bytes: each counts as its outcome plus 56 (about 450 for automatic keys).

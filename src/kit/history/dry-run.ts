@@ -76,9 +76,16 @@ export function applyToCopy(log: MemberLog, code: Code, options: DryRunOptions, 
     upgrade.core.useFormat(NEWEST_FORMAT, localTimeZone());
   }
   checkCallable(upgrade.core, options.name);
-  const trial = new Trial(upgrade.core, code.values, options);
   const nowMs = Math.max(last.timeMs, log.platform.clock.epochTimeMs());
-  if (!asMember(() => runWithin(options.timeoutMs, () => trial.run(last.position + 1, nowMs)))) {
+  let trial!: Trial;
+  const run = (): void => {
+    // What overdue timers do is not part of the call.
+    upgrade.core.instructGuard();
+    upgrade.core.runOverdueTimers({ position: last.position + 1, nowMs, isLeader: false });
+    trial = new Trial(upgrade.core, code.values, options);
+    trial.run(last.position + 1, nowMs);
+  };
+  if (!asMember(() => runWithin(options.timeoutMs, run))) {
     throw new AeronError(
       'CALL_TIMEOUT',
       `'${options.name}' was still running after ${options.timeoutMs} ms (--timeout), and would block the cluster as long; ` +

@@ -32,7 +32,7 @@ export class Replay implements Disposable {
       onStart: (cluster, image) => service.onStart(cluster, image),
       onNewLeadershipTermEvent: (term) => {
         service.kit.onNewLeadershipTermEvent(term);
-        this.second?.kit.core.releases.onTerm(timestampMs(term.timestamp));
+        this.second?.kit.core.onTerm(timestampMs(term.timestamp));
       },
       onSessionMessage: (session, timestamp, buffer, offset, length) => {
         service.onSessionMessage(session, timestamp, buffer, offset, length);

@@ -214,7 +214,7 @@ export class WatchedService implements CallObserver {
     const { values } = this.#code;
     const { logPosition: position, time } = this.#cluster;
     const outcome = outcomes.at(outcomes.length - 1);
-    const responseChannel = this.#session?.responseChannel;
+    const responseChannel = caller === undefined && !isOfEffect ? undefined : this.#session?.responseChannel;
     const call = new AppliedCall(
       {
         position,

@@ -276,7 +276,7 @@ export class KitService implements ClusteredService {
     }
     this.core.instructGuard();
     this.upgrade.onTerm(appVersion);
-    this.core.releases.onTerm(this.#entry(timestamp).nowMs);
+    this.core.onTerm(this.#entry(timestamp).nowMs);
     this.#leader.onTerm();
     this.#checks.onTerm(leaderMemberId);
     this.#coordinator.format.onTerm();

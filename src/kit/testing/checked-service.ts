@@ -110,7 +110,10 @@ export function checkedService(
     },
     onNewLeadershipTermEvent(term) {
       kit.onNewLeadershipTermEvent(term);
-      if (inspection.releases !== undefined) {
+      if (inspection.releases === undefined) {
+        // The member may not have settled its version yet.
+        reference.after(cluster.logPosition, Number(term.timestamp), { kind: 'term' });
+      } else {
         compare(term.timestamp, { kind: 'term' });
       }
     },

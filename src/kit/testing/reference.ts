@@ -114,7 +114,7 @@ export class Reference {
       this.#core.state.hash = 0;
       this.#core.releases.expire(nowMs);
     } else if (message.kind === 'term') {
-      this.#core.releases.onTerm(nowMs);
+      this.#core.onTerm(nowMs);
     } else if (message.kind === 'prepareVersion' || message.kind === 'useVersion' || message.kind === 'releaseStep') {
       const event = switchEventOf(message, this.#core);
       if (event !== undefined) {

@@ -75,31 +75,19 @@ export function findSuspendedHandlers({ representative }: Facts): Finding[] {
   );
 }
 
-/** Finds the timers that wait at a limit, and those whose run was lost to an error. */
+/** Finds the timers that have failed, and wait for a retry. */
 export function findFailedTimers({ representative }: Facts): Finding[] {
   const view = representative?.view;
   return (view?.services ?? []).flatMap((service): Finding[] => {
     const source = serviceReportPath(view!.driverDirectory, view!.clusterId, service.serviceId);
     const runs = (count: number, name: string): string =>
       `${count} ${count === 1 ? 'run' : 'runs'} of timer '${name}' of service ${serviceName(service)}`;
-    const { waitingTimers = [], failedTimers = [] } = service.report ?? {};
-    return [
-      ...waitingTimers.map(({ name, code, count }) => ({
-        sentence: `${runs(count, name)} failed with ${code}, and will be retried.`,
-        advice:
-          'Make room or raise the limit: the error log of the members says how. The next retry is at most five minutes away.',
-        evidence: [{ source, text: `timer '${name}': ${count} waiting` }],
-      })),
-      ...failedTimers.map(
-        ({ name, code, count, lastMs }): Finding => ({
-          sentence: `${runs(count, name)} failed, most recently with ${code}, and will not be retried.`,
-          advice:
-            'The error log of the members has the cause. Fix it, and then set the timer again from a command if its work is still needed.',
-          severity: representative!.observedMs - lastMs < RECENT_MS ? undefined : 'past',
-          evidence: [{ source, text: `timer '${name}': ${count} failed`, timeMs: lastMs }],
-        }),
-      ),
-    ];
+    return (service.report?.waitingTimers ?? []).map(({ name, code, count }) => ({
+      sentence: `${runs(count, name)} failed with ${code}, and will be retried.`,
+      advice:
+        'Make room, deploy a fix or cancel the timer: the error log of the members has the cause. The next retry is at most five minutes away.',
+      evidence: [{ source, text: `timer '${name}': ${count} waiting` }],
+    }));
   });
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { decode } from '../../../src/kit/encoding/mod.ts';
+import { decode, hashOf } from '../../../src/kit/encoding/mod.ts';
 import { defineService, Rejection } from '../../../src/kit/mod.ts';
 import { ledger } from '../ledger.ts';
 import { SimulatedService } from '../simulated-service.ts';
@@ -95,6 +95,110 @@ describe('an idempotency key', () => {
       [1, 2, ['MALFORMED_MESSAGE', 'the call is not encoded as [name, input]; use the client of aeron-ts/kit']],
     ]);
     assert.equal(call(service, 'count', undefined), 0);
+  });
+});
+
+describe('an idempotency key without limits.keyTimeoutMs', () => {
+  const HOUR_MS = 3_600_000;
+  const WEEK_MS = 168 * HOUR_MS;
+  type Till = { count: number; text: string };
+  const started = (limits = {}): ScriptedService =>
+    new ScriptedService(
+      defineService({
+        name: 'till',
+        state: () => ({ count: 0, text: '' }),
+        commands: {
+          add: (state: Till, number: number) => (state.count += number),
+          write: (state: Till, length: number) => (state.text += 'x'.repeat(length)).length,
+          refuse(): never {
+            throw new Rejection('NO');
+          },
+        },
+        limits,
+      }),
+    );
+  const loseLeader = (service: ScriptedService, ms: number): void => {
+    service.nowMs += ms;
+    service.core.onTerm(service.nowMs);
+    service.restart();
+  };
+
+  it('stays for a week, but for an hour if it is automatic, or before format 10', () => {
+    for (const [format, key, lifetimeMs] of [
+      [10, 'a', WEEK_MS],
+      [10, 'aeron-slot:abcdefghijklmnop:1', HOUR_MS],
+      [9, 'a', HOUR_MS],
+    ] as const) {
+      const service = started();
+      service.core.useFormat(format);
+      call(service, 'add', 1, key);
+      service.advance(lifetimeMs - 1);
+      service.restart();
+      assert.equal(call(service, 'add', 1, key), 1);
+      service.advance(1);
+      assert.equal(call(service, 'add', 1, key), 2);
+    }
+  });
+
+  it('stays for a week if a snapshot of format 9 has it', () => {
+    const service = started();
+    service.core.useFormat(9);
+    call(service, 'add', 1, 'a');
+    const snapshot = service.snapshot();
+    loseLeader(service, 1000);
+    assert.deepEqual(service.snapshot(), snapshot);
+    service.core.useFormat(10);
+    service.advance(WEEK_MS - 1001);
+    assert.equal(call(service, 'add', 1, 'a'), 1);
+  });
+
+  it('leaves the hash of the limits as it was', () => {
+    const hashes = [{}, { keyTimeoutMs: HOUR_MS }].map((limits) => hashOf(started(limits).core.service.limits, 0));
+    assert.equal(hashes[0], hashes[1]);
+  });
+
+  it('does not age without a leader, however often that is', () => {
+    const service = started();
+    call(service, 'add', 1, 'a');
+    for (let i = 0; i < 100; i++) {
+      service.advance(HOUR_MS);
+      call(service, 'add', 0);
+      loseLeader(service, WEEK_MS);
+    }
+    service.advance(68 * HOUR_MS - 1);
+    assert.equal(call(service, 'add', 1, 'a'), 1);
+    service.advance(1);
+    assert.equal(call(service, 'add', 1, 'a'), 2);
+  });
+
+  it('gives way to a new key after its first hour with a leader, oldest first', () => {
+    const service = started({ maxKeysLength: 170 });
+    const add = (keys: string): unknown[] => [...keys].map((key) => call(service, 'add', 1, key));
+    add('abc');
+    loseLeader(service, 2 * HOUR_MS);
+    service.advance(HOUR_MS - 1);
+    assert.deepEqual(add('da'), ['TOO_MANY_KEYS', 1]);
+    service.advance(1);
+    assert.deepEqual(add('adbcefg'), [1, 4, 2, 3, 5, 6, 'TOO_MANY_KEYS']);
+  });
+
+  it('gives way to new data after its first hour, before a call is refused for lack of memory', () => {
+    const service = started();
+    const keys = Array.from({ length: 3000 }, (_, i) => [['add', `key ${i}`], 0]);
+    service.call(service.open(), 1, keys);
+    service.advance(HOUR_MS - 1);
+    call(service, 'add', 1, 'young');
+    service.core.isGrowthLimited = true;
+    assert.deepEqual([call(service, 'write', 100), service.core.keys.size], ['MEMORY_FULL', 3001]);
+    service.advance(1);
+    assert.deepEqual([call(service, 'write', 100), call(service, 'refuse', 0, 'b')], [100, 'NO']);
+    assert(service.core.keys.size > 2900);
+    let calls = 0;
+    while (call(service, 'write', 1000, `long ${calls}`) !== 'MEMORY_FULL') {
+      assert(++calls < 50);
+    }
+    assert(calls > 10);
+    assert.deepEqual([service.core.keys.size, call(service, 'add', 1, 'young')], [calls + 2, 1]);
   });
 });
 

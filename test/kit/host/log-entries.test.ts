@@ -531,7 +531,8 @@ describe('a single member with the next version', () => {
     };
     assert.deepEqual(member.takeSent()[1], [1, 'opened', 0, 200, { ...FACTS, upgrade }]);
     member.expire('check');
-    assert.deepEqual([member.offers, member.timers.check, member.result('add', 2)], [[], undefined, 1]);
+    // The timer that has waited in the pause adds 1.
+    assert.deepEqual([member.offers, member.timers.check, member.result('add', 2)], [[], undefined, 2]);
     member.term();
     member.expire('check');
     member.expire('check');

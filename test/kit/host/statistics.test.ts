@@ -254,8 +254,8 @@ describe('the file with the report of a service', () => {
       version: 3,
       memberCount: 1,
       stateLength: roughLength({ text: 'xx' }),
-      timers: 1,
-      failedTimers: [{ name: 'fail', code: 'HANDLER_FAILED', count: 1, lastMs: 1200 }],
+      timers: 2,
+      waitingTimers: [{ name: 'fail', code: 'HANDLER_FAILED', count: 1 }],
       handlers: [
         {
           kind: 'command',

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
+import { z } from 'zod';
 import type { AnyService } from '../../../src/kit/definition/mod.ts';
+import type { LogFormat } from '../../../src/kit/encoding/mod.ts';
 import { type Timer, Timers } from '../../../src/kit/host/machine/timers.ts';
-import { type Context, type Duration, defineService, effect } from '../../../src/kit/mod.ts';
+import { type Context, type Duration, defineService, effect, Rejection, topic } from '../../../src/kit/mod.ts';
+import { SimulatedService } from '../simulated-service.ts';
 import { ScriptedService } from './core-script.ts';
 
 const START_MS = 1_000_000;
@@ -135,7 +138,7 @@ describe('timers of a service', () => {
     call('every', ['1s', 'fail', 'key']);
     service.advance(2500);
     assert.deepEqual(runs(), []);
-    assert.equal(service.errors.length, 2);
+    assert.equal(service.errors.length, 1);
     assert.match(
       service.errors[0]!,
       /timer 'note' of service 'clock' has failed, and changed nothing: the timer fails/,
@@ -282,6 +285,204 @@ describe('a timer that meets a limit', () => {
     assert(timesMs.length < 30, `${timesMs.length} runs`);
     assert.equal(timesMs.at(-1)! - timesMs.at(-2)!, 300_000);
     assert.deepEqual([call('cancel', 'job'), service.core.timers.size, service.core.timers.waiting.size], [true, 0, 0]);
+  });
+});
+
+const market = defineService({
+  name: 'market',
+  state: () => ({ runs: 0, isBroken: true }),
+  topics: { expired: topic<number>({ history: 150 }) },
+  timers: {
+    expire: (state, _payload: undefined, context) => context.publish('expired', ++state.runs),
+    remind() {},
+    again(state, delayMs: number, context) {
+      state.runs++;
+      context.at(context.now + delayMs, 'again', delayMs);
+    },
+    bill(state, dueMs: number, context) {
+      state.runs++;
+      context.at(dueMs + 10, 'bill', dueMs + 10);
+    },
+    refund(state) {
+      assert(!state.isBroken);
+      state.runs++;
+    },
+    checked: { input: z.string(), handle: (state) => void state.runs++ },
+    reject(): never {
+      throw new Rejection('NO', 'x'.repeat(200_000));
+    },
+    long: (state) => `${state.runs++}`.repeat(200_000),
+  },
+  commands: {
+    set(_state, [name, count = 1, payload, key]: [string, number?, unknown?, string?], context) {
+      for (let i = 0; i < count; i++) {
+        context.after(100, name, payload, key === undefined ? {} : { key });
+      }
+    },
+    setInThePast(_state, count: number, context) {
+      for (let i = 0; i < count; i++) {
+        context.at(0, 'expire');
+      }
+    },
+    every: (_state, name: string, context) => context.every(1, name, undefined, { key: name }),
+    setBoth(_state, cancels: boolean, context) {
+      context.after(100, 'expire', undefined, { key: 'seat' });
+      cancels && context.cancel('seat');
+      context.after(100, 'remind', undefined, { key: 'seat' });
+    },
+    repair: (state) => void (state.isBroken = false),
+    count: (state) => state.runs,
+  },
+  queries: { peek: (state) => state.runs },
+});
+
+function openMarket(format: LogFormat = 10) {
+  const service = new ScriptedService(market as unknown as AnyService);
+  service.core.useFormat(format);
+  const id = service.open();
+  let sequence = 1;
+  /** Returns the results of the calls of one log entry, or the codes of their errors. */
+  const send = (...calls: unknown[][]): unknown[] => {
+    sequence += calls.length;
+    const answers = service.call(id, sequence - calls.length, calls) as [number, number, string[]][];
+    return answers.map(([, kind, value]) => (kind === 0 ? value : value[0]));
+  };
+  return { service, send, names: () => Array.from(service.core.timers, ({ name }) => name) };
+}
+
+describe('a command', () => {
+  it('waits for all overdue timers, except before format 10', () => {
+    for (const format of [9, 10] as const) {
+      const { service, send } = openMarket(format);
+      send(['set', ['expire', 3000]]);
+      service.nowMs += 100;
+      assert.deepEqual(send(['count']), [0]);
+      service.nowMs++;
+      assert.deepEqual(send(['peek'], ['count']), [0, format === 9 ? 0 : 3000]);
+    }
+  });
+
+  it('waits for a timer that the previous one of its message has set for the past', () => {
+    assert.deepEqual(openMarket().send(['setInThePast', 1], ['count']), [undefined, 1]);
+  });
+
+  it('waits for a timer that catches up step by step', () => {
+    const { service, send } = openMarket();
+    send(['set', ['bill', 1, START_MS + 100]]);
+    service.nowMs += 605;
+    assert.deepEqual(send(['count']), [51]);
+  });
+
+  it('is not starved by timers that are always due', () => {
+    for (const [start, runs] of [
+      [['every', 'expire'], 1],
+      [['set', ['again', 1, 0]], 1],
+      [['set', ['again', 1, -5]], 101],
+    ] as const) {
+      const { service, send } = openMarket();
+      send([...start]);
+      for (const round of [1, 2]) {
+        service.nowMs += 1000;
+        assert.deepEqual(send(['count'], ['count']), [round * runs, round * runs]);
+      }
+    }
+  });
+
+  it('does not wait for the retries of failed timers', () => {
+    const { service, send } = openMarket();
+    send(['set', ['refund', 200]], ['every', 'refund']);
+    service.advance(100);
+    send(['repair']);
+    service.restart();
+    service.nowMs += 60_000;
+    assert.deepEqual(send(['count']), [0]);
+    service.advance(0);
+    assert.deepEqual([send(['count']), service.core.timers.size], [[201], 1]);
+  });
+
+  it('lets the rest of the member run after each timer of a backlog, so that it keeps its leadership', () => {
+    const { service, send } = openMarket();
+    send(['set', ['remind', 1000]]);
+    const left: number[] = [];
+    const entry = { position: service.position + 64, nowMs: service.nowMs + 101, isLeader: true };
+    service.core.runOverdueTimers(entry, { pause: () => left.push(service.core.timers.size) });
+    assert.deepEqual([left.length, left[0], left.at(-1)], [1000, 999, 0]);
+  });
+
+  it('sees no backlog in a cluster, whose leader and subscribers keep up with it', async () => {
+    const service = new SimulatedService(market, { seed: 1 });
+    const client = await service.connect<typeof market>();
+    const { leadershipTermId } = service.cluster.leader!;
+    const received: number[] = [];
+    const read = async (): Promise<void> => {
+      for await (const message of client.follow('expired', { after: 0 })) {
+        if (received.push(message) === 1001 || message === 1001) {
+          return;
+        }
+      }
+    };
+    const reading = read();
+    await service.settled(client.setInThePast(1));
+    await service.until('the client follows the topic', () => received.length === 1);
+    const [, count] = await service.settled(Promise.all([client.setInThePast(1000), client.count(), reading]));
+    assert.deepEqual([count, received.length], [1001, 1001]);
+    assert.deepEqual([service.cluster.leader!.leadershipTermId, service.differences], [leadershipTermId, []]);
+  });
+});
+
+describe('the key of a timer', () => {
+  it('does not replace a timer of another name, except before format 10', () => {
+    for (const format of [9, 10] as const) {
+      const { send, names } = openMarket(format);
+      const [expire, remind] = ['expire', 'remind'].map((name) => ['set', [name, 1, undefined, 'seat']]);
+      const answer = format === 9 ? undefined : 'TIMER_KEY_IN_USE';
+      assert.deepEqual(send(['setBoth', false], ['set', ['expire', 2, undefined, 'other']]), [answer, undefined]);
+      assert.deepEqual(send(expire!, remind!), [undefined, answer]);
+      assert.deepEqual(names().sort(), ['expire', format === 9 ? 'remind' : 'expire']);
+    }
+  });
+
+  it('is free for another name after `cancel`', () => {
+    const { send, names } = openMarket();
+    assert.deepEqual([send(['setBoth', true]), names()], [[undefined], ['remind']]);
+  });
+});
+
+describe('a timer that throws', () => {
+  it('is shown, reported once by each start, and retried until it succeeds; before format 10 it is lost', () => {
+    for (const format of [9, 10] as const) {
+      const { service, send } = openMarket(format);
+      send(['set', ['refund']]);
+      service.advance(60_000);
+      service.restart();
+      service.advance(3_600_000);
+      assert.deepEqual(
+        [[...service.core.timers.waiting.values()], service.errors.length],
+        format === 9 ? [[], 1] : [[{ name: 'refund', code: 'HANDLER_FAILED', count: 1 }], 2],
+      );
+      send(['repair']);
+      service.advance(300_000);
+      assert.deepEqual([send(['count']), service.core.timers.size], [[format === 9 ? 0 : 1], 0]);
+    }
+  });
+
+  it('ends with a Rejection of any length, but not when its validator refuses the payload', () => {
+    const { service, send, names } = openMarket();
+    send(['set', ['reject']], ['set', ['checked', 1, 7]]);
+    service.advance(5000);
+    assert.deepEqual(names(), ['checked']);
+    assert.match(service.errors.join('\n'), /^timer 'checked' .* its validator refuses the payload.*$/);
+  });
+});
+
+describe('the result of a timer', () => {
+  it('has no maximum length, except before format 10', () => {
+    for (const format of [9, 10] as const) {
+      const { service, send, names } = openMarket(format);
+      send(['set', ['long']]);
+      service.advance(100);
+      assert.deepEqual([send(['count']), names()], [[format === 9 ? 0 : 1], []]);
+    }
   });
 });
 

@@ -147,7 +147,7 @@ describe('The commands doctor, explain and console show the same finding until i
       return client.write(0);
     });
     await client.extendSoon(-1);
-    await tools.untilConsoleShows(/^1 run of timer 'extend' .* HANDLER_FAILED, and will not be retried/, 1);
+    await tools.untilConsoleShows(/^1 run of timer 'extend' .* HANDLER_FAILED, and will be retried/, 1);
   });
 
   it('for a release that hangs', async (test) => {

@@ -58,6 +58,7 @@ const topicMessages = new TopicMessagesEncoder();
 export class Egress implements Answers<ClientSession> {
   query?: Answers<ClientSession>['query'];
   watch?: Answers<ClientSession>['watch'];
+  afterTimers?: Answers['afterTimers'];
   long?: Answers<ClientSession>['long'];
   describeRelease?: () => ServiceFacts['release'];
   /** While it returns true, results and topic messages are dropped. Clients request them again. */

@@ -57,6 +57,7 @@ export class Leader {
       ),
     );
     this.reads = new UnloggedQueries(parts, egress);
+    egress.afterTimers = (entry) => this.afterEntry(entry);
     egress.stampsQueries = thread?.answersFromLaterState !== true;
     this.messages = new LeaderMessages(cluster);
     this.followers = new Followers(

@@ -17,6 +17,8 @@ export interface Answers<S extends Sender = Sender> {
   sendClientUnknown(clientId: number, firstSequence: number, to: S): void;
   /** Called after each call of a batch, which may contain thousands. */
   pause?(): void;
+  /** Called between the overdue timers that run before a call, so that their messages do not overflow the history of a topic. */
+  afterTimers?(entry: LogEntry): void;
   /**
    * Runs a query by calling `run`, and returns true. Or returns false if the answer will be sent later, without the
    * service; in this case, `run` may have been interrupted.

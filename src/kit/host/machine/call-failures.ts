@@ -2,7 +2,7 @@ import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService, ServiceLimits } from '../../definition/mod.ts';
 import { failureOf } from './outcome-encoding.ts';
 
-/** The limits that can pass without a change of the code. Timers and outcomes of effects wait for that. */
+/** The limits that can pass without a change of the code. Outcomes of effects wait for that. */
 export const PASSING_LIMITS: ReadonlySet<string> = new Set([
   'OUTBOX_FULL',
   'MEMORY_FULL',

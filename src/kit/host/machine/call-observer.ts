@@ -30,7 +30,7 @@ export interface CallObserver {
   readonly onOutput?: OutputListener;
   /** Called for each line of `ctx.log`, at every level, whatever the role of the member. */
   onLog?(line: LogLine): void;
-  onTimer?(timer: Timer, outcomes: OutcomeList, willRetry: boolean): void;
+  onTimer?(timer: Timer, outcomes: OutcomeList): void;
   /** Called after the outcome handler of an effect. */
   onOutcome?(name: string, input: () => unknown, outcomes: OutcomeList): void;
   /** Called when the service has stopped. */

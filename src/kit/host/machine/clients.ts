@@ -50,6 +50,11 @@ export class Clients {
     return this.#clients.size;
   }
 
+  /** The cluster time of the last message of any client; 0 without clients. */
+  get lastSeenMs(): number {
+    return this.#clients.values().reduce((latest, { lastSeenMs }) => Math.max(latest, lastSeenMs), 0);
+  }
+
   get(id: number): Client | undefined {
     return this.#clients.get(id);
   }

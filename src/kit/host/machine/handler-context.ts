@@ -74,8 +74,8 @@ export class HandlerContext implements Context {
   /** A hash of all effects. */
   hash = 0;
   #newTopics: Set<string> | undefined;
-  /** Which timer keys the handler has added or cancelled: true if the key exists now. */
-  #keys: Map<string, boolean> | undefined;
+  /** Which timer keys the handler has added or cancelled, with the name of the timer that has the key now. */
+  #keys: Map<string, string | undefined> | undefined;
   /** The number of effects that the handler has requested, by name. */
   #requested: Map<string, number> | undefined;
   #isOver = false;
@@ -139,12 +139,12 @@ export class HandlerContext implements Context {
   cancel(key: string): boolean {
     this.#effects.state.refuseDebugger();
     const { timers, rules } = this.#effects;
-    const exists = this.#hasTimer(key);
+    const exists = this.#timerWith(key) !== undefined;
     if (exists) {
       this.#newTimers -= rules.movedTimers ? 1 : 0;
       this.hash = hashOf(key, this.hash);
       this.#later(() => timers.cancel(key));
-      this.#keys = (this.#keys ?? new Map()).set(key, false);
+      this.#keys = (this.#keys ?? new Map()).set(key, undefined);
     }
     return exists;
   }
@@ -257,7 +257,15 @@ export class HandlerContext implements Context {
     }
     const { maxTimers } = service.limits;
     const key = options?.key;
-    const isMoved = rules.movedTimers && key !== undefined && this.#hasTimer(key);
+    const replaced = key === undefined ? undefined : this.#timerWith(key);
+    if (replaced !== undefined && replaced !== name && rules.ownTimerKeys) {
+      throw new AeronError(
+        'TIMER_KEY_IN_USE',
+        `timer '${name}' would replace the pending timer '${replaced}', which has the same key. To keep both, give each its own key, ` +
+          `such as \`${name} \${id}\`; to replace it, call ctx.cancel(key) first`,
+      );
+    }
+    const isMoved = rules.movedTimers && replaced !== undefined;
     if (!isMoved && timers.size + this.#newTimers >= maxTimers) {
       throw new AeronError(
         'TOO_MANY_TIMERS',
@@ -273,7 +281,7 @@ export class HandlerContext implements Context {
       timers.add({ id: this.#effects.lastTimerId, name, payload, key, deadlineMs, intervalMs });
     });
     if (key !== undefined) {
-      this.#keys = (this.#keys ?? new Map()).set(key, true);
+      this.#keys = (this.#keys ?? new Map()).set(key, name);
     }
   }
 
@@ -292,8 +300,8 @@ export class HandlerContext implements Context {
     }
   }
 
-  #hasTimer(key: string): boolean {
-    return this.#keys?.get(key) ?? this.#effects.timers.hasKey(key);
+  #timerWith(key: string): string | undefined {
+    return this.#keys?.has(key) ? this.#keys.get(key) : this.#effects.timers.nameOf(key);
   }
 
   #later(effect: () => void): void {

@@ -31,6 +31,8 @@ const QUERY_LIMIT = 'the limit of a query without limits.maxResultLength';
 const SHORT_RESULT_LENGTH = 1024;
 /** While growth is limited, the memory for the keys of commands that remove less than their key adds, in bytes. */
 const KEY_RESERVE = 2 * 1024 * 1024;
+/** While growth is limited, the bytes of spare keys that give way for one of new data: objects take more memory than they count. */
+const KEY_BYTES_PER_BYTE = 4;
 
 /** The parts of `ServiceCore` that a run of a handler reads or changes. */
 export interface Machine extends Effects {
@@ -54,8 +56,10 @@ export class HandlerRunner {
   runs = 0;
   readonly #machine: Machine;
   readonly #report: (error: AeronError) => void;
-  /** Whether the running handler is that of a timer which has already met a limit. */
-  #isRetry: boolean = false;
+  /** The timer whose handler is running. */
+  #timer: Timer | undefined;
+  /** The timer handlers whose failure this core has reported. Their retries are not reported. */
+  readonly #reported: Set<string> = new Set();
 
   constructor(machine: Machine, report: (error: AeronError) => void) {
     this.#machine = machine;
@@ -63,21 +67,22 @@ export class HandlerRunner {
     machine.releases.onResume = (isNewCode) => resumeTimers(machine, isNewCode);
   }
 
-  /** Parks the next due timer if its handler is suspended, which counts as a run. Returns whether it did. */
-  parkDueTimer(nowMs: number): boolean {
+  /** Parks a due timer if its handler is suspended, which counts as a run. Returns whether it did. */
+  parks(timer: Timer): boolean {
     const machine = this.#machine;
-    const isParked =
-      machine.releases.active?.suspended !== undefined &&
-      machine.timers.parkDue(nowMs, ({ name }) => isTimerSuspended(machine, name));
-    this.runs += isParked ? 1 : 0;
+    const isParked = machine.releases.active?.suspended !== undefined && isTimerSuspended(machine, timer.name);
+    if (isParked) {
+      machine.timers.park(timer);
+      this.runs++;
+    }
     return isParked;
   }
 
-  /** Runs a timer that `takeDue` has returned, and adds its outcome. Returns whether it has met a limit, and will run again. */
-  runTimer(handler: Run, timer: Timer, entry: LogEntry, outcomes: OutcomeList): boolean {
+  /** Runs a timer that was just taken, and adds its outcome. */
+  runTimer(handler: Run, timer: Timer, entry: LogEntry, outcomes: OutcomeList): void {
     const { timers, releases, rules } = this.#machine;
     const isSingle = timer.intervalMs === undefined;
-    this.#isRetry = timer.waiting !== undefined;
+    this.#timer = timer;
     this.change(
       handler,
       decode(timer.payload, false, rules),
@@ -86,16 +91,18 @@ export class HandlerRunner {
       outcomes,
       isSingle ? timer.payload.length : 0,
     );
-    this.#isRetry = false;
-    const code = failureCodeOf(outcomes.at(0)) ?? '';
-    const waits = PASSING_LIMITS.has(code) && rules.waitingTimers;
-    if (waits) {
-      timers.retry(timer, code, entry.nowMs);
+    this.#timer = undefined;
+    const code = failureCodeOf(outcomes.at(0));
+    // A skipped run would hang or crash the members again.
+    if (
+      code !== undefined &&
+      (rules.keptTimers ? code !== 'CALL_SKIPPED' : rules.waitingTimers && PASSING_LIMITS.has(code))
+    ) {
+      timers.retry(timer, code, entry.nowMs, rules.keptTimers);
     } else if (isSingle && releases.isSuspended(handler.title)) {
       // A skipped timer is kept for the fixed code, since it may be what sets the next one.
       timers.addParked(timer, true);
     }
-    return waits;
   }
 
   /** Adds the outcome that a key is known with, or runs the command and remembers its outcome. */
@@ -124,6 +131,9 @@ export class HandlerRunner {
       outcomes.add(UNKNOWN_OUTCOME);
       return;
     }
+    if (machine.rules.lastingKeys) {
+      machine.keys.makeRoom(entry.nowMs);
+    }
     if (machine.keys.isFull) {
       outcomes.add(tooManyKeys(machine.service.limits));
       return;
@@ -138,7 +148,7 @@ export class HandlerRunner {
     if (isFailure(outcome) && (isLimited || !slotKey?.isOrdered)) {
       return; // A failure has changed nothing, and its cause may be gone at the next attempt.
     }
-    if (isLimited && !isResult(outcome)) {
+    if (isLimited && !isResult(outcome) && !this.#freeKeys(keyLength + outcome.length, entry)) {
       // A rejection is final only if it is stored.
       outcomes.removeFrom(outcomes.length - 1);
       outcomes.add(failureOf('MEMORY_FULL', memoryFull(true).message));
@@ -178,13 +188,18 @@ export class HandlerRunner {
       if (machine.rules.safePrototypes) {
         refuseInheritedKeys(inherited);
       }
-      addOutcomeOf(result, machine.service.limits.maxResultLength, outcomes);
+      const isUnread = caller === undefined && machine.rules.unreadResults;
+      addOutcomeOf(result, isUnread ? Infinity : machine.service.limits.maxResultLength, outcomes);
       // Changes that only remove data are allowed even when the state is full.
       const isResultCounted =
         caller !== undefined && outcomes.lengthOf(length) > SHORT_RESULT_LENGTH && this.#countsOutcomes;
       const added = context.length + (isResultCounted ? outcomes.lengthOf(length) - SHORT_RESULT_LENGTH : 0);
-      const room = (machine.isGrowthLimited ? freed : this.#room()) - added;
-      machine.stateLength += machine.state.commit(added === 0 && freed >= 0 ? Math.max(0, room) : room);
+      const room = (machine.isGrowthLimited ? freed + this.#roomOfKeys(entry) : this.#room()) - added;
+      const growth = machine.state.commit(added === 0 && freed >= 0 ? Math.max(0, room) : room);
+      machine.stateLength += growth;
+      if (machine.isGrowthLimited) {
+        this.#freeKeys(growth + added - freed, entry);
+      }
       context.commit();
       machine.followed?.end(true);
       if (machine.state.isHashed) {
@@ -198,7 +213,9 @@ export class HandlerRunner {
       outcomes.removeFrom(length);
       // The details of a rejection may contain parts of the state, which become stale with the rollback.
       const rejection =
-        machine.rules.stateInRejections && Rejection.is(error) ? this.#outcomeOf(handler, error) : undefined;
+        machine.rules.stateInRejections && Rejection.is(error)
+          ? this.#outcomeOf(handler, this.#unlessOfPayload(error))
+          : undefined;
       machine.state.rollback();
       context.rollback();
       machine.followed?.end(false);
@@ -208,8 +225,13 @@ export class HandlerRunner {
         this.change(handler, input, caller, entry, outcomes);
         return;
       }
-      const cause = isTooLarge && machine.isGrowthLimited ? memoryFull(freed < 0) : error;
-      const outcome = this.bounded(rejection ?? this.#outcomeOf(handler, cause));
+      const isMemoryFull = isTooLarge && machine.isGrowthLimited;
+      if (isMemoryFull) {
+        this.#freeKeys(Infinity, entry); // That may end the limit.
+      }
+      const cause = isMemoryFull ? memoryFull(freed < 0) : error;
+      const whole = rejection ?? this.#outcomeOf(handler, cause);
+      const outcome = this.#timer !== undefined && machine.rules.unreadResults ? whole : this.bounded(whole);
       // The hash does not include the messages of failures, because they may contain file names, which differ between members.
       machine.state.hash = hashOf(Rejection.is(error) ? outcome : 'failure', machine.state.hash);
       outcomes.add(outcome);
@@ -346,6 +368,29 @@ export class HandlerRunner {
     return machine.service.limits.maxStateLength - length;
   }
 
+  /** The number of bytes for which spare keys can give way while growth is limited. */
+  #roomOfKeys({ nowMs }: LogEntry): number {
+    const { keys, rules } = this.#machine;
+    return rules.lastingKeys
+      ? Math.min(Math.max(0, this.#room()), Math.floor(keys.spareLength(nowMs) / KEY_BYTES_PER_BYTE))
+      : 0;
+  }
+
+  /** Forgets spare keys for this many bytes of new data. Returns whether there were enough. */
+  #freeKeys(length: number, { nowMs }: LogEntry): boolean {
+    const { keys, rules } = this.#machine;
+    return rules.lastingKeys && keys.giveWay(KEY_BYTES_PER_BYTE * length, nowMs);
+  }
+
+  /** Turns the refusal of a timer's payload into a failure: its handler has not chosen to end the timer. */
+  #unlessOfPayload(rejection: Rejection): unknown {
+    return rejection.code === 'INVALID_INPUT' && this.#timer !== undefined && this.#machine.rules.keptTimers
+      ? new Error('its validator refuses the payload; deploy one that accepts it, or cancel the timer', {
+          cause: rejection,
+        })
+      : rejection;
+  }
+
   /** Measures the size of the state. Returns false if it was measured only recently. */
   #measure(nowMs: number): boolean {
     const machine = this.#machine;
@@ -359,10 +404,16 @@ export class HandlerRunner {
 
   #outcomeOf({ title }: Run, error: unknown): Uint8Array {
     const { service, outbox, rules, callLog } = this.#machine;
-    // An outcome that waits for room is back pressure, not a bug. A timer that waits was reported at its first run.
-    const waits = this.#isRetry
-      ? AeronError.is(error) && PASSING_LIMITS.has(error.code)
-      : rules.keptOutcomes && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
+    // An outcome that waits for room is back pressure, not a bug. A timer that waits was reported at its first run, but other
+    // code may fail in another way.
+    const isLimit = AeronError.is(error) && PASSING_LIMITS.has(error.code);
+    const waits =
+      this.#timer?.waiting !== undefined
+        ? isLimit || this.#reported.has(title)
+        : rules.keptOutcomes && outbox.settling !== undefined && AeronError.hasCode(error, 'OUTBOX_FULL');
+    if (this.#timer !== undefined && rules.keptTimers && !isLimit && !Rejection.is(error)) {
+      this.#reported.add(title);
+    }
     return outcomeOfError(
       `${title} of service '${service.name}'`,
       error,

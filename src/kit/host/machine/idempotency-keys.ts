@@ -1,4 +1,5 @@
 import { parseSlotKey, type SlotKey } from '../../encoding/mod.ts';
+import { type Outage, timeAtAge, withOutage } from './outages.ts';
 import { UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { PackedKeys, type StoredCall } from './packed-keys.ts';
 
@@ -19,13 +20,21 @@ export const KEY_OVERHEAD = 400;
 const MAX_FORGOTTEN = 1000;
 
 /**
- * The outcomes of commands by their idempotency keys. All of it is replicated. A key is never forgotten early to make room,
- * because its command could then be applied twice: new keys are refused instead. Only its client can release it: see
- * `slot-key.ts`.
+ * The outcomes of commands by their idempotency keys. All of it is replicated.
+ *
+ *     0                keyTimeoutMs                          lifetimeMs
+ *     ├──── promised ────┼──── spare: gives way to new data ────┤
+ *
+ * A promised key is never forgotten to make room, because its command could then be applied twice: new keys are refused instead.
+ * Only its client can release it: see `slot-key.ts`. Only packed keys become spare.
  */
 export class IdempotencyKeys implements Iterable<KeyedCall> {
   /** The explicit keys since log format 5. Only the other keys are objects, and are iterated. */
   packed = new PackedKeys();
+  /** They do not count towards the age of a key. */
+  outages: readonly Outage[] = [];
+  /** The age at which a packed key is forgotten even if there is room. */
+  lifetimeMs: number;
   readonly #limits: KeyLimits;
   readonly #byKey = new Map<string, KeyedCall>();
   /** The call that was added last for each slot. */
@@ -38,6 +47,7 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
 
   constructor(limits: KeyLimits) {
     this.#limits = limits;
+    this.lifetimeMs = limits.keyTimeoutMs;
   }
 
   get size(): number {
@@ -80,12 +90,39 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
     }
   }
 
-  /** Forgets keys that are older than the timeout. */
+  /** Notes a time without a leader. */
+  addOutage(startMs: number, endMs: number): void {
+    const outages = this.size === 0 ? [] : withOutage(this.outages, startMs, endMs);
+    const limitMs = timeAtAge(outages, endMs, this.lifetimeMs);
+    this.outages = outages.filter((outage) => outage.endMs > limitMs);
+  }
+
+  /** Returns the approximate memory of the spare keys, in bytes. */
+  spareLength(nowMs: number): number {
+    return this.packed.lengthUpTo(this.#promisedAfterMs(nowMs));
+  }
+
+  /** Forgets the oldest spare keys, until this many bytes are free. Returns whether they were enough. */
+  giveWay(length: number, nowMs: number): boolean {
+    const keptLength = this.packed.length - length;
+    this.packed.expire(this.#promisedAfterMs(nowMs), Infinity, keptLength);
+    return this.packed.length <= keptLength;
+  }
+
+  /** Makes room for a new key if that is possible. */
+  makeRoom(nowMs: number): void {
+    if (this.isFull) {
+      this.giveWay(this.length - this.#limits.maxKeysLength + 1, nowMs);
+    }
+  }
+
+  /** Forgets keys whose time is over. */
   expire(nowMs: number, maxCount = MAX_FORGOTTEN): void {
-    this.packed.expire(nowMs - this.#limits.keyTimeoutMs, maxCount);
+    this.packed.expire(timeAtAge(this.outages, nowMs, this.lifetimeMs), maxCount);
+    const limitMs = this.#promisedAfterMs(nowMs);
     for (let count = 0; count < maxCount; count++) {
       const oldest = this.#oldest();
-      if (oldest === undefined || oldest.timeMs + this.#limits.keyTimeoutMs > nowMs) {
+      if (oldest === undefined || oldest.timeMs > limitMs) {
         break;
       }
       this.#queue[this.#forgotten++] = undefined;
@@ -111,6 +148,10 @@ export class IdempotencyKeys implements Iterable<KeyedCall> {
 
   [Symbol.iterator](): IterableIterator<KeyedCall> {
     return this.#byKey.values();
+  }
+
+  #promisedAfterMs(nowMs: number): number {
+    return timeAtAge(this.outages, nowMs, this.#limits.keyTimeoutMs);
   }
 
   #oldest(): KeyedCall | undefined {

@@ -120,9 +120,27 @@ export class PackedKeys {
     this.length += PACKED_KEY_LENGTH + outcome.length;
   }
 
-  /** Forgets the oldest keys, as long as they are from `limitMs` or earlier. */
-  expire(limitMs: number, maxCount: number): void {
-    for (let count = 0; count < maxCount && this.size > 0; count++) {
+  /** Returns the length of the records from `limitMs` or earlier, in bytes. */
+  lengthUpTo(limitMs: number): number {
+    const pages = this.#pages;
+    let length = -offsetOf(this.#oldest);
+    for (let index = 0; index < pages.length; index++) {
+      const { view, end } = pages[index]!;
+      if (!((pages[index + 1]?.view.getFloat64(TIME) ?? Infinity) <= limitMs)) {
+        let at = index === 0 ? offsetOf(this.#oldest) : 0;
+        while (at < end && view.getFloat64(at + TIME) <= limitMs) {
+          at = endOf(view, at);
+        }
+        return length + at;
+      }
+      length += end;
+    }
+    return 0;
+  }
+
+  /** Forgets the oldest keys, as long as they are from `limitMs` or earlier, and `length` is above `keptLength`. */
+  expire(limitMs: number, maxCount: number, keptLength: number = 0): void {
+    for (let count = 0; count < maxCount && this.length > Math.max(0, keptLength); count++) {
       if (this.#pages[0]!.view.getFloat64(offsetOf(this.#oldest) + TIME) > limitMs) {
         return;
       }

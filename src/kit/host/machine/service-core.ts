@@ -1,6 +1,6 @@
 import { allowLibraryOutput, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { AeronError } from '../../../platform/mod.ts';
-import { type AnyService, type Caller, hasAccessRules, statedStrictness } from '../../definition/mod.ts';
+import { type AnyService, type Caller, hasAccessRules, keyLifetimeMs, statedStrictness } from '../../definition/mod.ts';
 import {
   type CallBatch,
   decode,
@@ -41,11 +41,13 @@ import { failureOf, isResult, UNKNOWN_OUTCOME } from './outcome-encoding.ts';
 import { OutcomeList } from './outcome-list.ts';
 import { QueryTrace } from './query-trace.ts';
 import { RELEASE_CALL, Releases } from './releases.ts';
-import { Timers } from './timers.ts';
+import { type Timer, Timers } from './timers.ts';
 import { Topics } from './topics.ts';
 
-/** The maximum number of timers that run per log entry, so that many timers do not delay everything else. */
+/** The maximum number of timers that run per entry of the cluster timer, so that many timers do not delay queries. */
 const MAX_TIMER_RUNS = 100;
+/** For each overdue timer, a command also waits for this many that timers set for the past. Their chain may be endless. */
+const MAX_BACKDATED = 100;
 /** The outcomes stored for one client may together be as long as this number of results of maximum length. */
 const MAX_LONG_RESULTS = 16;
 /** Outcomes are sent when they have this length, in bytes: a short message can hold thousands of queries with long results. */
@@ -185,6 +187,8 @@ export class ServiceCore implements Machine {
   resolveRules(format: LogFormat, keptStrictness: number | undefined): void {
     this.keptStrictness = keptStrictness;
     this.state.rules = rulesOfFormat(format, statedStrictness(this.service) ?? keptStrictness);
+    const { limits } = this.service;
+    this.keys.lifetimeMs = this.rules.lastingKeys ? keyLifetimeMs(limits) : limits.keyTimeoutMs;
   }
 
   /** Switches to another log format. A member that does not support it diverges, which the comparison of members detects. */
@@ -246,6 +250,9 @@ export class ServiceCore implements Machine {
         break;
       } else {
         const isRepeated = sequence <= client.applied;
+        if (!isRepeated && this.timers.overdue(entry.nowMs) !== undefined && this.#waitsForTimers(call)) {
+          this.runOverdueTimers(entry, answers);
+        }
         this.remarks.beginCall(call);
         const isAnswered = this.#answer(client, sequence, call, caller, entry, outcomes, answers, sender, batch);
         const remark = this.remarks.endCall(clientId, sequence, isRepeated);
@@ -296,6 +303,14 @@ export class ServiceCore implements Machine {
     this.#runner.runs = runs;
   }
 
+  /** Applies the start of a leadership term. */
+  onTerm(nowMs: number): void {
+    this.releases.onTerm(nowMs);
+    if (this.rules.lastingKeys) {
+      this.keys.addOutage(this.clients.lastSeenMs, nowMs);
+    }
+  }
+
   /** Drops the topic messages and stored results that have reached this age. */
   expireData(maxAgeMs: number, { nowMs }: LogEntry): void {
     this.topics.expire(nowMs - maxAgeMs, nowMs);
@@ -308,30 +323,67 @@ export class ServiceCore implements Machine {
     this.#runner.runs = 0;
     this.callLog.callCount = 0;
     while (this.#runner.runs < MAX_TIMER_RUNS && this.pausedAt === 0) {
-      if (this.#runner.parkDueTimer(entry.nowMs)) {
-        continue;
+      const timer = this.timers.next;
+      if (timer === undefined || timer.deadlineMs > entry.nowMs) {
+        return;
       }
-      const timer = this.timers.takeDue(entry.nowMs);
+      this.#runTimer(timer, entry);
+    }
+  }
+
+  /**
+   * Runs the timers whose deadlines a command of this entry would see in the past. That ends, because time stands still during an
+   * entry: a repeating timer runs once, and one that is set for now is not overdue.
+   */
+  runOverdueTimers(entry: LogEntry, answers: Pick<Answers, 'pause' | 'afterTimers'> = {}): void {
+    const { timers, lastTimerId } = this;
+    let backdated = 0;
+    for (let count = 1; this.rules.timersFirst; count++) {
+      const timer = timers.overdue(entry.nowMs);
       if (timer === undefined) {
         return;
       }
-      const handler = this.#timers.get(timer.name);
-      if (handler === undefined) {
-        this.#report(
-          new AeronError(
-            'UNKNOWN_TIMER',
-            `timer '${timer.name}' of service '${this.service.name}' has expired, and is not defined any more; keep it until none of them wait`,
-          ),
-        );
-        this.#runner.runs++;
+      if (timer.id > lastTimerId && backdated === 0) {
+        timers.postpone(timer, entry.nowMs);
         continue;
       }
-      const outcomes = new OutcomeList();
-      const waits = this.#runner.runTimer(handler, timer, entry, outcomes);
-      this.callLog.callCount++;
-      for (const observer of this.observers) {
-        observer.onTimer?.(timer, outcomes, waits);
+      backdated += timer.id > lastTimerId ? -1 : MAX_BACKDATED;
+      this.#runTimer(timer, entry);
+      answers.pause?.();
+      if (count % MAX_TIMER_RUNS === 0) {
+        answers.afterTimers?.(entry);
       }
+    }
+  }
+
+  /** Queries do not wait: they change nothing, and a copy may answer them before their entry. Nor do deploys. */
+  #waitsForTimers(call: unknown): boolean {
+    const head: unknown = Array.isArray(call) ? call[0] : undefined;
+    const name: unknown = Array.isArray(head) ? head[0] : head;
+    return !this.#queries.has(name) && name !== RELEASE_CALL;
+  }
+
+  #runTimer(timer: Timer, entry: LogEntry): void {
+    if (this.#runner.parks(timer)) {
+      return;
+    }
+    this.timers.take(timer, entry.nowMs);
+    const handler = this.#timers.get(timer.name);
+    if (handler === undefined) {
+      this.#report(
+        new AeronError(
+          'UNKNOWN_TIMER',
+          `timer '${timer.name}' of service '${this.service.name}' has expired, and is not defined any more; keep it until none of them wait`,
+        ),
+      );
+      this.#runner.runs++;
+      return;
+    }
+    const outcomes = new OutcomeList();
+    this.#runner.runTimer(handler, timer, entry, outcomes);
+    this.callLog.callCount++;
+    for (const observer of this.observers) {
+      observer.onTimer?.(timer, outcomes);
     }
   }
 

@@ -29,6 +29,7 @@ import { type FollowedMark, markGaps } from './followed-tables.ts';
 import { initialStateOf, partOf } from './handlers.ts';
 import type { ImportMark } from './imports.ts';
 import { KeptOutcomes } from './kept-outcomes.ts';
+import type { Outage } from './outages.ts';
 import type { OutboxSnapshot } from './outbox.ts';
 import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
 import type { ReleaseTable } from './releases.ts';
@@ -59,6 +60,7 @@ interface Snapshot {
   /** Set only if the service remembers idempotency keys, oldest first. */
   readonly keys?: ReadonlyArray<readonly [key: string, callHash: number, timeMs: number, outcome: Uint8Array]>;
   readonly packedKeys?: PackedKeysSnapshot;
+  readonly outages?: readonly Outage[];
   readonly timers: readonly Timer[];
   readonly lastTimerId: number;
   readonly followed?: readonly FollowedMark[];
@@ -100,6 +102,7 @@ export function snapshotOfCore(core: ServiceCore): Snapshot {
       keys: Array.from(core.keys, ({ key, callHash, timeMs, outcome }) => [key, callHash, timeMs, outcome] as const),
     }),
     ...(core.keys.packed.size > 0 && { packedKeys: core.keys.packed.snapshot() }),
+    ...(core.keys.outages.length > 0 && { outages: core.keys.outages }),
     timers: [...core.timers],
     lastTimerId: core.lastTimerId,
     ...(followed.length > 0 && { followed }),
@@ -231,6 +234,7 @@ function filled(core: ServiceCore, snapshot: Snapshot): ServiceCore {
     core.keys.add({ key, callHash, timeMs, outcome });
   }
   core.keys.packed = new PackedKeys(snapshot.packedKeys);
+  core.keys.outages = snapshot.outages ?? [];
   for (const timer of snapshot.timers) {
     core.timers.add(timer);
   }

@@ -1,4 +1,4 @@
-/** A timer that has met a limit runs again after half the time that it has been overdue, within these bounds. */
+/** A timer that has failed runs again after half the time that it has been overdue, within these bounds. */
 const MIN_RETRY_MS = 1000;
 const MAX_RETRY_MS = 300_000;
 
@@ -17,11 +17,14 @@ export interface Timer {
   readonly intervalMs: number | undefined;
   /** Set while the timer waits for its suspended handler. Its own `deadlineMs` is then infinite. */
   readonly parked?: { readonly deadlineMs: number; readonly isSkipped: boolean };
-  /** Set while the timer waits at a limit, which `code` names. Its own `deadlineMs` is then that of the retry. */
-  readonly waiting?: { readonly dueMs: number; readonly code: string };
+  /**
+   * Set while the timer waits after a failure, which `code` names. Its own `deadlineMs` is then that of the retry.
+   * `isAside` is set by the rule `keptTimers`.
+   */
+  readonly waiting?: { readonly dueMs: number; readonly code: string; readonly isAside?: true };
 }
 
-/** A timer and its index in the heap. */
+/** A timer and its index in its heap. */
 interface Slot {
   timer: Timer;
   index: number;
@@ -33,42 +36,61 @@ interface Slot {
  */
 export class Timers {
   readonly #heap: Slot[] = [];
+  /** A second heap, with the retries for which commands do not wait. */
+  readonly #aside: Slot[] = [];
   readonly #byKey = new Map<string, Slot>();
   /** The total length of all payloads, in bytes. */
   length = 0;
   /** The approximate memory of the timers besides their payloads, in bytes. */
   overhead = 0;
-  /** The number of timers that wait at a limit, by name and error code. */
+  /** The number of timers that wait for a retry, by name and error code. */
   readonly waiting: Map<string, { readonly name: string; readonly code: string; count: number }> = new Map();
-  /** The repeating timer that `takeDue` has returned last. */
+  /** The repeating timer that was taken last. */
   #repeated: Slot | undefined;
 
   get size(): number {
-    return this.#heap.length;
+    return this.#heap.length + this.#aside.length;
   }
 
   /** The next deadline, in milliseconds of cluster time; undefined without timers. */
   get nextDeadlineMs(): number | undefined {
-    return this.#heap[0]?.timer.deadlineMs;
+    return this.next?.deadlineMs;
   }
 
-  hasKey(key: string): boolean {
-    return this.#byKey.has(key);
+  get next(): Timer | undefined {
+    const first = this.#heap[0]?.timer;
+    const retry = this.#aside[0]?.timer;
+    return retry !== undefined && (first === undefined || isBefore(retry, first)) ? retry : first;
+  }
+
+  /** Returns the next timer that has to run before a command at this time. */
+  overdue(nowMs: number): Timer | undefined {
+    const timer = this.#heap[0]?.timer;
+    return timer !== undefined && timer.deadlineMs < nowMs ? timer : undefined;
+  }
+
+  /** Returns the name of the timer with this key. */
+  nameOf(key: string): string | undefined {
+    return this.#byKey.get(key)?.timer.name;
   }
 
   /** Adds a timer, replacing any with the same key. */
   add(timer: Timer): void {
-    const slot = { timer, index: this.#heap.length };
+    this.#add(timer);
+  }
+
+  #add(timer: Timer): Slot {
+    const slot = { timer, index: 0 };
     if (timer.key !== undefined) {
       this.cancel(timer.key);
-      slot.index = this.#heap.length;
       this.#byKey.set(timer.key, slot);
     }
     this.length += timer.payload.length;
     this.overhead += overheadOf(timer);
     this.#countWaiting(timer, 1);
-    this.#heap.push(slot);
+    slot.index = this.#heapOf(timer).push(slot) - 1;
     this.#up(slot);
+    return slot;
   }
 
   cancel(key: string): void {
@@ -78,13 +100,19 @@ export class Timers {
     }
   }
 
-  /** Returns the next timer that is due. Removes it, or moves it to its next run if it repeats. */
+  /** Returns the next timer that is due, and takes it. */
   takeDue(nowMs: number): Timer | undefined {
-    const slot = this.#heap[0];
-    if (slot === undefined || slot.timer.deadlineMs > nowMs) {
+    const timer = this.next;
+    if (timer === undefined || timer.deadlineMs > nowMs) {
       return undefined;
     }
-    const { timer } = slot;
+    this.take(timer, nowMs);
+    return timer;
+  }
+
+  /** Removes the timer of `next` or `overdue`, or moves it to its next run if it repeats. */
+  take(timer: Timer, nowMs: number): void {
+    const slot = this.#heapOf(timer)[0]!;
     if (timer.intervalMs === undefined) {
       this.#remove(slot);
     } else {
@@ -92,34 +120,40 @@ export class Timers {
       const { waiting, ...regular } = timer;
       const dueMs = waiting?.dueMs ?? timer.deadlineMs;
       const missed = Math.floor((nowMs - dueMs) / timer.intervalMs);
-      slot.timer = { ...regular, deadlineMs: dueMs + (missed + 1) * timer.intervalMs };
-      this.#countWaiting(timer, -1);
-      this.#repeated = slot;
-      this.#down(slot);
+      const next = { ...regular, deadlineMs: dueMs + (missed + 1) * timer.intervalMs };
+      if (waiting?.isAside) {
+        this.#remove(slot);
+        this.#repeated = this.#add(next);
+      } else {
+        slot.timer = next;
+        this.#countWaiting(timer, -1);
+        this.#repeated = slot;
+        this.#down(slot);
+      }
     }
-    return timer;
   }
 
-  /** Schedules a retry of the timer that `takeDue` has just returned. One that repeats keeps its rhythm. */
-  retry(timer: Timer, code: string, nowMs: number): void {
+  /** Moves the timer of `overdue` to a later deadline. */
+  postpone(timer: Timer, deadlineMs: number): void {
+    this.#remove(this.#heap[0]!);
+    this.add({ ...timer, deadlineMs });
+  }
+
+  /** Schedules a retry of the timer that was just taken. One that repeats keeps its rhythm. */
+  retry(timer: Timer, code: string, nowMs: number, isAside: boolean): void {
     const dueMs = timer.waiting?.dueMs ?? timer.deadlineMs;
     let deadlineMs = nowMs + Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, Math.floor((nowMs - dueMs) / 2)));
     if (timer.intervalMs !== undefined) {
       deadlineMs = Math.min(deadlineMs, this.#repeated!.timer.deadlineMs);
       this.#remove(this.#repeated!);
     }
-    this.add({ ...timer, deadlineMs, waiting: { dueMs, code } });
+    this.add({ ...timer, deadlineMs, waiting: { dueMs, code, ...(isAside && { isAside }) } });
   }
 
-  /** Parks the next timer if it is due and has to wait. Returns whether it did. */
-  parkDue(nowMs: number, mustWait: (timer: Timer) => boolean): boolean {
-    const slot = this.#heap[0];
-    if (slot === undefined || slot.timer.deadlineMs > nowMs || !mustWait(slot.timer)) {
-      return false;
-    }
-    this.#remove(slot);
-    this.addParked(slot.timer, false);
-    return true;
+  /** Parks the timer of `next` or `overdue`. */
+  park(timer: Timer): void {
+    this.#remove(this.#heapOf(timer)[0]!);
+    this.addParked(timer, false);
   }
 
   /** Adds a timer that can be cancelled or replaced, but does not expire before `unpark`. */
@@ -129,7 +163,8 @@ export class Timers {
 
   /** Restores the deadlines of parked timers, and removes obsolete timers, whether parked or not. */
   unpark(isObsolete: (timer: Timer) => boolean): void {
-    for (const slot of this.#heap.filter(({ timer }) => timer.parked !== undefined || isObsolete(timer))) {
+    const slots = this.#heap.concat(this.#aside);
+    for (const slot of slots.filter(({ timer }) => timer.parked !== undefined || isObsolete(timer))) {
       const { parked, ...timer } = slot.timer;
       this.#remove(slot);
       if (!isObsolete(slot.timer)) {
@@ -139,13 +174,19 @@ export class Timers {
   }
 
   /**
-   * Iterates in an order from which `add` rebuilds the same heap, so that members stay identical whether or
+   * Iterates in an order from which `add` rebuilds the same heaps, so that members stay identical whether or
    * not they have restarted.
    */
   *[Symbol.iterator](): Generator<Timer> {
-    for (const { timer } of this.#heap) {
-      yield timer;
+    for (const heap of [this.#heap, this.#aside]) {
+      for (const { timer } of heap) {
+        yield timer;
+      }
     }
+  }
+
+  #heapOf({ waiting }: Timer): Slot[] {
+    return waiting?.isAside ? this.#aside : this.#heap;
   }
 
   #countWaiting({ name, waiting }: Timer, change: number): void {
@@ -164,7 +205,7 @@ export class Timers {
     if (slot.timer.key !== undefined) {
       this.#byKey.delete(slot.timer.key);
     }
-    const last = this.#heap.pop()!;
+    const last = this.#heapOf(slot.timer).pop()!;
     if (last !== slot) {
       last.index = slot.index;
       this.#up(last);
@@ -173,8 +214,9 @@ export class Timers {
   }
 
   #up(slot: Slot): void {
+    const heap = this.#heapOf(slot.timer);
     while (slot.index > 0) {
-      const parent = this.#heap[(slot.index - 1) >>> 1]!;
+      const parent = heap[(slot.index - 1) >>> 1]!;
       if (!isBefore(slot.timer, parent.timer)) {
         break;
       }
@@ -186,9 +228,10 @@ export class Timers {
   }
 
   #down(slot: Slot): void {
+    const heap = this.#heapOf(slot.timer);
     for (;;) {
-      const left = this.#heap[2 * slot.index + 1];
-      const right = this.#heap[2 * slot.index + 2];
+      const left = heap[2 * slot.index + 1];
+      const right = heap[2 * slot.index + 2];
       const child = left !== undefined && right !== undefined && isBefore(right.timer, left.timer) ? right : left;
       if (child === undefined || !isBefore(child.timer, slot.timer)) {
         break;
@@ -201,7 +244,7 @@ export class Timers {
   }
 
   #place(slot: Slot, index: number): void {
-    this.#heap[index] = slot;
+    this.#heapOf(slot.timer)[index] = slot;
     slot.index = index;
   }
 }

@@ -4,16 +4,12 @@ import type { ClientSession, Cluster } from '../../../cluster/service/mod.ts';
 import type { Clock } from '../../../platform/mod.ts';
 import { type AnyService, Rejection, versionsOf } from '../../definition/mod.ts';
 import { type CallBatch, decode, EFFECTS, OutcomeCode } from '../../encoding/mod.ts';
-import { unitsPerMs } from '../cluster-timers.ts';
 import type { KnownMembers } from '../divergence/known-members.ts';
 import type { Followers } from '../leader/followers.ts';
 import type { CallObserver } from '../machine/call-observer.ts';
 import { reportOutbox } from '../machine/outbox-report.ts';
-import { failureCodeOf } from '../machine/outcome-encoding.ts';
-import type { OutcomeList } from '../machine/outcome-list.ts';
 import { sampledLength } from '../machine/sampled-length.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
-import type { Timer } from '../machine/timers.ts';
 import { ClientStatistics } from './client-statistics.ts';
 import { HandlerStatistics } from './handler-statistics.ts';
 import { handlersOf } from './handlers-of.ts';
@@ -34,7 +30,6 @@ export class Statistics implements CallObserver {
   readonly #members: KnownMembers;
   readonly #handlers = new Map<string, HandlerStatistics>();
   readonly #topics = new Map<string, Tally>();
-  readonly #failedTimers: Map<string, NonNullable<ServiceReport['failedTimers']>[number]> = new Map();
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   #running: HandlerStatistics | undefined;
@@ -94,22 +89,12 @@ export class Statistics implements CallObserver {
     }
   }
 
-  onTimer({ name }: Timer, outcomes: OutcomeList, willRetry: boolean): void {
-    const code = willRetry ? undefined : failureCodeOf(outcomes.at(0));
-    // An operator has asked for a skip.
-    if (code !== undefined && code !== 'CALL_SKIPPED') {
-      const count = (this.#failedTimers.get(name)?.count ?? 0) + 1;
-      const lastMs = Number(this.#cluster.time / unitsPerMs(this.#cluster));
-      this.#failedTimers.set(name, { name, code, count, lastMs });
-    }
-  }
-
   #addTime(statistics: HandlerStatistics, isInterrupted: boolean): void {
     const endNs = this.#clock.nanoTime();
     const usedNs = statistics.time.add(this.#startNs, endNs);
     statistics.usedNs.count += usedNs;
     this.replayableNs += statistics.kind === 'query' ? 0 : usedNs;
-    this.clients.addTime(usedNs);
+    this.clients.addTime(statistics.kind === 'timer' ? 0 : usedNs);
     if (statistics.untilTimed <= 0 && !isInterrupted) {
       statistics.addTime(endNs - this.#startNs);
     }
@@ -166,7 +151,6 @@ export class Statistics implements CallObserver {
       ...(effects && { effects }),
       ...(suspended && { suspended }),
       ...(core.timers.waiting.size > 0 && { waitingTimers: [...core.timers.waiting.values()] }),
-      ...(this.#failedTimers.size > 0 && { failedTimers: [...this.#failedTimers.values()] }),
     };
   }
 
