@@ -52,6 +52,8 @@ export interface KitScenario {
   readonly limitFaults: ReadonlyArray<(typeof LIMIT_FAULTS)[number]>;
   /** The longest time between two requests to hand the leadership over; 0 if there are none. */
   readonly handOverMs: number;
+  /** The cluster time that passes while all members are down, after the other faults; 0 for none. */
+  readonly outageMs: number;
   /** The first version of the service, and those that upgrades bring. */
   readonly releases: readonly Release[];
 }
@@ -104,7 +106,8 @@ export class KitRun implements Stage {
   }
 
   get isForgetful(): boolean {
-    return this.#releases.some(({ limits }) => limits.maxClients < 100 || limits.clientTimeoutMs < 100_000);
+    const silenceMs = 100_000 + this.#scenario.outageMs;
+    return this.#releases.some(({ limits }) => limits.maxClients < 100 || limits.clientTimeoutMs < silenceMs);
   }
 
   /** @throws the first violated invariant or unexpected error */
@@ -163,6 +166,9 @@ export class KitRun implements Stage {
       this.#handOver(() => isOver),
       this.#reachLimits(() => newUser('filler')),
     ]);
+    if (this.#scenario.outageMs > 0) {
+      await this.#retryAfterOutage(newUser('payer'));
+    }
 
     await this.#untilSwitched();
     await this.#until('the memory limit ends', () => this.#services.every(({ core }) => !core.isGrowthLimited));
@@ -175,17 +181,32 @@ export class KitRun implements Stage {
     }
   }
 
-  /** A timer that can never fit stays, so one that waits at a limit only has to be retried. */
+  /** The model notices if the retry is applied again, or if a command overtakes the timers that the outage has made overdue. */
+  async #retryAfterOutage(user: User): Promise<void> {
+    const cluster = this.#cluster;
+    await this.#untilWell();
+    const retry = await user.workWithKey();
+    this.visit('fault: long outage');
+    this.tell(`all members are down for ${this.#scenario.outageMs} ms`);
+    const restores = cluster.members.map((each) => disturb(this.world, cluster, each, 'kill'));
+    for (const { host } of cluster.members) {
+      host.setClockOffset(this.#scenario.outageMs);
+    }
+    restores.forEach((restore) => void restore());
+    await retry();
+  }
+
+  /** A timer that can never succeed stays, so one that has failed only has to be retried when that is due. */
   async #untilTimersHaveRun(user: User): Promise<void> {
     const timers = () => this.model.data.timers;
-    const refused = timers().filter(({ refusedMs }) => refusedMs !== undefined);
-    const limitMs = TIMERS_MS + Math.max(0, ...refused.map((each) => (each.refusedMs! - each.deadlineMs) / 2));
+    while (!(await user.work([]))) {}
+    const endMs = this.model.nowMs + 1000;
     // A timer can set one that repeats.
     const hasRepeating = () => timers().some(({ intervalMs }) => intervalMs !== undefined);
-    const owed = () => timers().filter((timer) => timer.refusedMs === undefined || refused.includes(timer));
+    const owed = () => timers().filter((timer) => (timer.retryMs ?? 0) <= endMs);
     for (let calmMs = 0; calmMs === 0 || hasRepeating() || owed().length > 0; calmMs += 100) {
-      assert(calmMs < limitMs, `timers do not expire: ${owed().map(({ job }) => job.id)}`);
-      while ((calmMs === 0 || hasRepeating()) && !(await user.work(hasRepeating() ? CLEAR : []))) {}
+      assert(calmMs < TIMERS_MS, `timers do not expire: ${owed().map(({ job }) => job.id)}`);
+      while (hasRepeating() && !(await user.work(CLEAR))) {}
       await this.sleep(100);
     }
   }

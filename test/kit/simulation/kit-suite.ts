@@ -1,3 +1,4 @@
+import { durationMs } from '../../../src/kit/definition/mod.ts';
 import { Draw } from '../../../src/simulation/internal.ts';
 import { type SeedOutcome, type SuiteOptions, withoutOne } from '../../simulation/suites/suite.ts';
 import { drawTableScenario, playTableScenario, simplerTableScenarios, TABLE_VISITS } from '../releases/table-run.ts';
@@ -47,8 +48,8 @@ function suiteOf(name: string, description: string, scenarioOf: (seed: number) =
     description,
     visitable: [
       ...[...FAULTS, ...LIMIT_FAULTS].map((fault) => `fault: ${fault}`),
-      ...['MEMORY_FULL', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS'].map((code) => `timer: waits at ${code}`),
-      'timer: retried',
+      ...FAILURES.filter((code) => code !== 'RESULT_TOO_LONG').map((code) => `timer: waits at ${code}`),
+      ...['timer: retried', 'timer: before a command', 'fault: long outage'],
       ...['handOver', 'removeMember', 'addMember'].map((change) => `change: ${change}`),
       ...['command', 'timer', 'NO', ...FAILURES].map((outcome) => `outcome: ${outcome}`),
       ...['CANCELLED', 'CLOSED', 'CLIENT_FORGOTTEN', 'RESULT_FORGOTTEN'].map((code) => `call: ${code} unknown`),
@@ -93,12 +94,13 @@ async function play(scenario: KitScenario, options: SuiteOptions): Promise<SeedO
 }
 
 function simpler(scenario: KitScenario): KitScenario[] {
-  const { users, acts, faults, due, limitFaults, handOverMs } = scenario;
+  const { users, acts, faults, due, limitFaults, handOverMs, outageMs } = scenario;
   return [
     ...withoutOne(faults).map((fewer) => ({ ...scenario, faults: fewer })),
     ...withoutOne(due).map((fewer) => ({ ...scenario, due: fewer })),
     ...withoutOne(limitFaults).map((fewer) => ({ ...scenario, limitFaults: fewer })),
     ...(handOverMs > 0 ? [{ ...scenario, handOverMs: 0 }] : []),
+    ...(outageMs > 0 ? [{ ...scenario, outageMs: 0 }] : []),
     ...(users > 1 ? [{ ...scenario, users: users >> 1 }] : []),
     ...(acts > 1 ? [{ ...scenario, acts: acts >> 1 }] : []),
   ];
@@ -121,6 +123,8 @@ function drawScenario(seed: number): KitScenario {
     due: faults.includes('rollout') && draw.chance(0.5) ? ['rollout'] : [],
     limitFaults: limits.some(LIMIT_FAULTS, limits.between(0, LIMIT_FAULTS.length)),
     handOverMs: draw.pick([0, 0, 5000]),
+    // Longer than a key is promised, and longer than it stays.
+    outageMs: Draw.seeded(seed, 'outage').pick([0, 0, 0, 0, 0, 0, durationMs('90m'), durationMs('8d')]),
     releases: [1, 2, 3].map((version) => drawRelease(draw, version)),
   };
 }

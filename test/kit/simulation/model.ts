@@ -12,9 +12,6 @@ import {
   work,
 } from './notebook.ts';
 
-/** The failures after which a timer runs again. */
-const LIMITS = ['MEMORY_FULL', 'STATE_TOO_LARGE', 'TOO_MANY_TIMERS'];
-
 interface Timer {
   readonly job: Job;
   readonly key: string | undefined;
@@ -22,8 +19,8 @@ interface Timer {
   readonly intervalMs: number | undefined;
   /** Timers with the same deadline run in the order in which they were set. */
   readonly order: number;
-  /** If it waits at a limit: the time of its last run. */
-  readonly refusedMs?: number;
+  /** If it has failed: the time of its next run. */
+  readonly retryMs?: number;
 }
 
 interface Data {
@@ -79,6 +76,11 @@ export class Model {
     return this.#data;
   }
 
+  /** The cluster time of the last run. */
+  get nowMs(): number {
+    return this.#last?.run.nowMs ?? 0;
+  }
+
   /** @throws AssertionError when a member must not run this */
   onRun(run: Run): void {
     const { place, kind, job, release } = run;
@@ -98,7 +100,10 @@ export class Model {
     this.upgradeTo(release);
     assert.equal(run.summary, summaryOf(this.#data.state), `the state before ${kind} ${job.id}`);
     if (!isAgain) {
-      kind === 'timer' ? this.#takeTimer(run) : this.#takeCommand(job.id);
+      kind === 'timer' ? this.#takeTimer(run) : this.#takeCommand(run);
+    }
+    if (kind === 'command' && last?.kind === 'timer' && last.place[0] === place[0]) {
+      this.#visit('timer: before a command');
     }
     this.#last = { run, before: this.#data };
     const outcome = this.#apply(run);
@@ -127,10 +132,13 @@ export class Model {
     const code = 'code' in outcome ? outcome.code : undefined;
     this.#visit(`outcome: ${code ?? kind}`);
     this.outcomes.set(job.id, outcome);
-    if (kind === 'timer' && code !== undefined && LIMITS.includes(code)) {
+    if (kind === 'timer' && code !== undefined && code !== 'NO') {
       this.#visit(`timer: waits at ${code}`);
       const others = this.#data.timers.filter((timer) => timer.job.id !== job.id);
-      this.#data = { ...this.#data, timers: [...others, { ...this.#due!, refusedMs: nowMs }] };
+      const { deadlineMs, intervalMs = Infinity } = this.#due!;
+      const backOffMs = Math.min(300_000, Math.max(1000, Math.floor((nowMs - deadlineMs) / 2)));
+      const retryMs = nowMs + Math.min(backOffMs, intervalMs - ((nowMs - deadlineMs) % intervalMs));
+      this.#data = { ...this.#data, timers: [...others, { ...this.#due!, retryMs }] };
     }
   }
 
@@ -150,7 +158,9 @@ export class Model {
     this.#data = before;
   }
 
-  #takeCommand(id: string): void {
+  #takeCommand({ job: { id }, nowMs }: Run): void {
+    const overdue = this.#data.timers.find(({ deadlineMs, retryMs }) => retryMs === undefined && deadlineMs < nowMs);
+    assert(overdue === undefined, `command ${id} at ${nowMs} overtakes ${overdue?.job.id} of ${overdue?.deadlineMs}`);
     const [connection, number] = id.split('#') as [string, string];
     const last = this.#lastNumbers.get(connection) ?? 0;
     assert(Number(number) > last, `command ${id} is applied after #${last} of its client`);
@@ -159,14 +169,15 @@ export class Model {
 
   #takeTimer({ job, nowMs }: Run): void {
     const all = this.#data.timers.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.order - b.order);
-    // One that waits at a limit is out of the order.
+    // One that has failed is out of the order.
     this.#due =
-      all.find((each) => each.refusedMs !== undefined && each.job.id === job.id) ??
-      all.find(({ refusedMs }) => refusedMs === undefined);
+      all.find((each) => each.retryMs !== undefined && each.job.id === job.id) ??
+      all.find(({ retryMs }) => retryMs === undefined);
     assert.deepEqual(job, this.#due?.job, 'the timer that expires next');
-    const { refusedMs, ...timer } = this.#due!;
+    const { retryMs, ...timer } = this.#due!;
     const timers = all.filter((each) => each !== this.#due);
-    if (refusedMs !== undefined) {
+    if (retryMs !== undefined) {
+      assert(retryMs <= nowMs, `timer ${job.id} is retried at ${nowMs}, before ${retryMs}`);
       this.#visit('timer: retried');
     }
     let { deadlineMs, intervalMs } = timer;

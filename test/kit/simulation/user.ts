@@ -119,6 +119,33 @@ export class User {
     }
   }
 
+  /** Connects, and has a command with an idempotency key applied. Returns a function that retries it as a new client. */
+  async workWithKey(): Promise<() => Promise<void>> {
+    const attempt = async (job: Job) => {
+      await this.#stage.sleep(100);
+      return this.#client.work(job, { idempotencyKey: job.id }).catch((error: CallError) => {
+        assert(this.#mayBreakOff(error.code) || ['MEMORY_FULL', 'STATE_TOO_LARGE'].includes(error.code), error);
+      });
+    };
+    await this.connect();
+    for (;;) {
+      const job: Job = { id: `${this.#connection}#${++this.#number}`, steps: [{ what: 'price', key: '1' }], length: 1 };
+      const result = await attempt(job);
+      if (result !== undefined) {
+        await this.#client.close();
+        return async () => {
+          await this.connect();
+          let again = await attempt(job);
+          while (again === undefined) {
+            again = await attempt(job);
+          }
+          assert.deepEqual(again, result, `the retry of ${job.id}`);
+          await this.#client.close();
+        };
+      }
+    }
+  }
+
   async read(): Promise<void> {
     const stage = this.#stage;
     const { seenVersion, model } = stage;
