@@ -50,7 +50,7 @@ export class ServiceCode {
     const bytes = earlier && ((await runtime.readFile(earlier, release)) ?? Buffer.of());
     this.#review = await this.#operation.call('review', { earlier: bytes?.toString('base64'), compare });
     const { loss, hasDifferences } = this.#review;
-    if (loss !== undefined && !((await operator.ask('Lose this data?')) ?? !loss.requiresDeclaration)) {
+    if (loss !== undefined && !(await operator.ask('Lose this data?'))) {
       throw failure(
         `the migration loses data. Correct it, or if that is intended, add ${loss.declaration} to the definition, or --yes to this command`,
       );

@@ -49,7 +49,7 @@ export interface SwitchOptions {
   /**
    * Called before the switch to a higher version, and in its dry run, with what the migrations do to the state. Called again if
    * later calls make them lose more. Return false to cancel. By default, a loss that `drops` does not declare fails with
-   * DATA_LOSS, or is a warning to `onProgress` if the definition has no `drops`.
+   * DATA_LOSS.
    */
   readonly confirmMigration?: ((report: MigrationReport) => boolean | Promise<boolean>) | undefined;
   /** Called with a sentence for each step. */
@@ -340,9 +340,7 @@ class Deploy {
     }
     const isLossy = undeclaredIn(report).length > 0;
     const advice = `Correct it, or if that is intended, add ${declarationOf(report)} to the definition`;
-    if (confirmMigration === undefined && isLossy && !report.requiresDeclaration) {
-      onProgress?.(`Warning: ${lossSentence(report)}. ${advice}.`);
-    } else if (confirmMigration === undefined ? isLossy : !(await confirmMigration(report)) && !dryRun) {
+    if (confirmMigration === undefined ? isLossy : !(await confirmMigration(report)) && !dryRun) {
       throw isLossy
         ? new AeronError('DATA_LOSS', `nothing was deployed, because ${lossSentence(report)}. ${advice}`)
         : new AeronError('DEPLOY_REFUSED', 'the deploy was not confirmed, and the previous code keeps serving');

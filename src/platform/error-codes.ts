@@ -899,7 +899,7 @@ export const ERROR_CODES = {
     'The cause, or the error log of the component, has the reason.',
   ],
   STATE_MISMATCH: [
-    'The stored state, or a pending timer or effect, does not fit a release. The previous code keeps serving.',
+    'The stored state, or a pending timer or effect, does not fit the new code. The previous code keeps its data.',
     'Add the migration or keep the handler that the message names.',
   ],
   STATE_TOO_LARGE: [

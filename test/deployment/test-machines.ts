@@ -310,7 +310,7 @@ export class TestMachines {
         };
       }
       case 'review': {
-        const loss = losesData && { paths: ['orders'], declaration: 'drops', requiresDeclaration: true };
+        const loss = losesData && { paths: ['orders'], declaration: 'drops' };
         return { isChange: input.earlier === undefined ? isAsked : atob(input.earlier) !== release, loss };
       }
       case 'deploy':

@@ -168,6 +168,7 @@ for (const name of ['book', 'book-with-snapshot']) {
           ...previous,
           version: 2,
           previous,
+          state: () => ({ ...(previous.state() as object), edition: '' }),
           queries: { ...previous.queries, edition: (state: { edition: string }) => state.edition },
           migrate: { 1: (state: object) => ({ ...state, edition: 'second' }) },
         };

@@ -46,6 +46,4 @@ export const ledger = defineService({
     },
   },
   topics: { transfers: topic<Transfer>() },
-  // A migration that loses data is refused unless it is listed here, as in { 1: ['accounts[]'] }.
-  drops: {},
 });

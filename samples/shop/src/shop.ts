@@ -55,8 +55,6 @@ export const shop = defineService({
   // A deploy is refused if the stored data does not match this, or the schemas of the tables.
   stateSchema: z.object({ seats: z.map(z.string(), seatSchema), lastOrder: z.number() }),
   state: initialState,
-  // A migration that loses data is refused unless it is listed here, as in { 1: ['holds'] }.
-  drops: {},
   // Every write to the table of that name, for the projection.
   topics: { orders: tableTopic<Order>({ access: 'client' }) },
   effects: {

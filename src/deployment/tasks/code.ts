@@ -31,7 +31,7 @@ export interface Review {
   readonly isChange: boolean;
   readonly hasDifferences?: boolean;
   /** What the migration loses without declaring it. */
-  readonly loss?: { readonly paths: string[]; readonly declaration: string; readonly requiresDeclaration: boolean };
+  readonly loss?: { readonly paths: string[]; readonly declaration: string };
 }
 
 interface ReviewRequest {
@@ -79,11 +79,7 @@ export async function review(context: TaskContext, { earlier, compare }: ReviewR
     confirmMigration(report) {
       context.print(reportLines(report).join('\n'));
       if (undeclaredIn(report).length > 0) {
-        const { requiresDeclaration } = report;
-        result = {
-          ...result,
-          loss: { paths: acceptedBy(report), declaration: declarationOf(report), requiresDeclaration },
-        };
+        result = { ...result, loss: { paths: acceptedBy(report), declaration: declarationOf(report) } };
       }
       return true;
     },

@@ -50,7 +50,7 @@ export interface Definition<
   readonly migrate?: Steps<NoInfer<State>, Version>;
   /**
    * The data that each step of `migrate` is meant to lose: `{ 1: ['drafts', 'orders[]', 'users.fax'] }` names a whole collection,
-   * some of its rows, and the values of a field. With this option, even `{}`, any other loss is refused unless an operator confirms it.
+   * some of its rows, and the values of a field. Any other loss is refused unless an operator confirms it.
    */
   readonly drops?: { readonly [version: number]: readonly string[] } | undefined;
   /**

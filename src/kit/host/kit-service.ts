@@ -179,7 +179,13 @@ export class KitService implements ClusteredService {
     const { header, bytes, pages } = shared
       ? { ...shared, pages: borrowPages(shared.pages) }
       : readSnapshot(snapshotImage, cluster.idleStrategy, home);
-    this.upgrade.restore(header, bytes, (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease), pages);
+    this.upgrade.restore(
+      header,
+      bytes,
+      (hasRelease) => this.#options.onSnapshotLoaded?.(header, hasRelease),
+      pages,
+      shared !== undefined,
+    );
     if (shared?.started !== undefined) {
       this.core.continueEntry(shared.started);
     }
@@ -358,8 +364,16 @@ export class KitService implements ClusteredService {
       this.#coordinator.reset();
     };
     const mayStay = this.#role.name === 'viewer';
+    const refusesStart = !mayStay && this.#role.name !== 'copy';
     const idle = (): void => cluster.idleStrategy.idle(1);
-    this.upgrade = new Switch(program, report, { code, appVersion: cluster.context.appVersion, mayStay, onCore, idle });
+    this.upgrade = new Switch(program, report, {
+      code,
+      appVersion: cluster.context.appVersion,
+      mayStay,
+      refusesStart,
+      onCore,
+      idle,
+    });
     const [thread, upgrade] = [this.#thread, this.upgrade];
     const holds = new PageHolds();
     const heap = this.#options.heap ?? thread?.heap;

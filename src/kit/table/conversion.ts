@@ -1,10 +1,11 @@
 import { AeronError } from '../../platform/mod.ts';
-import { hashOf } from '../encoding/mod.ts';
+import { hashOf, type LogRules } from '../encoding/mod.ts';
 import type { Change, Version } from './change.ts';
 import { indexValue } from './index-builder.ts';
 import { END, encodeField } from './keys.ts';
 import type { Key } from './page.ts';
 import { isObject, MAX_SHAPES, type Row } from './row-codec.ts';
+import { ownRow } from './row-copy.ts';
 import { checkedRow, filledRow, invalidRow, isRow, type RowSchema } from './row-schema.ts';
 import { ShapeOrder } from './shape-order.ts';
 import { emptyIndexes, hasSameFields, type Index, type IndexSpec, TableStore } from './store.ts';
@@ -25,6 +26,7 @@ export interface TableChange {
   readonly converters: readonly RowConverter[];
   /** Without converters: whether the rows get the fields that the schema adds. */
   readonly isFilled: boolean;
+  readonly rules: LogRules;
 }
 
 /** Gets each pair of rows with the weight 1, and again with -1 if the stored row is replaced or deleted. */
@@ -43,6 +45,14 @@ export function needsConversion(source: TableStore, change: TableChange): boolea
     rewritesRows(change) ||
     (hasSameFields(key!, source.primary) && indexes.some((spec) => source.indexFor(spec) === undefined))
   );
+}
+
+/** Whether a stored row lacks a field of a new key or index. The schema may have a default for it. */
+export function lacksIndexedField(source: TableStore, { indexes }: TableChange): boolean {
+  const names = indexes
+    .filter((spec) => source.indexFor(spec) === undefined)
+    .flatMap(({ fields, each }) => fields.filter((_, i) => i !== each));
+  return names.length > 0 && source.rows().some((row) => names.some((name) => row[name] === undefined));
 }
 
 /**
@@ -285,7 +295,7 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     }
     before && rows!.apply(rows!.changeOf(before, undefined));
     for (const index of old === undefined ? [] : this.#built) {
-      for (const fields of source.entriesOf(index, old!).keys()) {
+      for (const fields of this.#entriesOf(index, old!).keys()) {
         index.tree.delete(fields + oldKey);
       }
     }
@@ -308,12 +318,17 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     return version;
   }
 
+  /** The length of an entry depends on the key, which a converted row may have in other fields. */
+  #entriesOf(index: Index, row: Row): Map<Key, Row> {
+    return ((this.change.rules.convertedKeys && this.#rows) || this.source).entriesOf(index, row);
+  }
+
   #isDuplicate(row: Row): boolean {
     const rows = this.#rows;
     return (
       (rows !== undefined && rows.primary.tree.find(rows.fieldsOf(rows.primary, row)).slot >= 0) ||
       this.#built.some((index) =>
-        [...this.source.entriesOf(index, row).values()].some((entry) => this.source.isTaken(index, entry)),
+        [...this.#entriesOf(index, row).values()].some((entry) => this.source.isTaken(index, entry)),
       )
     );
   }
@@ -326,7 +341,7 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     }
     const key = insert === undefined ? storedKey : insert.after!.keys[0]!;
     for (const index of this.#built) {
-      for (const [fields, entry] of this.source.entriesOf(index, row)) {
+      for (const [fields, entry] of this.#entriesOf(index, row)) {
         this.source.checkUnique(index, entry, key);
         index.tree.set(fields + key, indexValue(fields.length));
       }
@@ -350,28 +365,32 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
     return true;
   }
 
+  /** Members convert at different moments, so a counter would give each of them other rows. Two runs reveal it. */
   #convert(stored: Row): Row {
-    const { schema, converters, isFilled } = this.change;
+    const { converters, isFilled, rules } = this.change;
     const { title } = this.source;
+    const own = rules.ownRows ? ownRow : sameRow;
     this.row = stored;
     if (converters.length === 0) {
-      return isFilled ? filledRow(schema, stored, title) : stored;
+      return isFilled ? this.#withDefaults(stored, filledRow) : stored;
     }
     let given = stored;
     let row = stored;
     for (const convert of converters) {
-      const next = convert(row);
+      const next = convert(own(row));
       if (!isRow(next)) {
         throw invalidRow(title, 'its step has not returned a row; to delete rows, use a command');
       }
-      // Members convert at different moments, so a counter would give each of them other rows.
-      if (!isSameRow(next, convert(row) as Row)) {
+      // The second run could change an object that both return.
+      const first = own(next);
+      const second = convert(own(row)) as Row;
+      if (!isSameRow(first, second) || (rules.ownRows && !isSameRow(second, first))) {
         throw notRepeatable();
       }
       given = row;
-      row = next;
+      row = first;
     }
-    const checked = checkedRow(schema, row, title);
+    const checked = this.#withDefaults(row, checkedRow);
     // A misspelled field would be dropped, and the right one would get its default.
     for (const name in row) {
       if (checked[name] === undefined && given[name] === undefined && row[name] !== undefined) {
@@ -379,6 +398,22 @@ export class TableConversion<Observer extends PairObserver = PairObserver> {
       }
     }
     return checked;
+  }
+
+  #withDefaults(row: Row, check: (schema: RowSchema | undefined, row: Row, title: string) => Row): Row {
+    const { schema, rules } = this.change;
+    const { title } = this.source;
+    if (!rules.ownRows) {
+      return check(schema, row, title);
+    }
+    const first = ownRow(check(schema, ownRow(row), title));
+    if (!isSameRow(first, row) && !isSameRow(first, check(schema, ownRow(row), title))) {
+      throw new AeronError(
+        'NOT_DETERMINISTIC',
+        'its schema gives it another default each time. Use a constant, or compute the field from the row in a row step',
+      );
+    }
+    return first;
   }
 
   /** Returns whether there were any. */
@@ -408,6 +443,10 @@ function isSameField(value: unknown, stored: unknown): boolean {
     return value.length === stored.length && value.every((element, i) => isSameField(element, stored[i]));
   }
   return value === stored || (encodeField(value) ?? false) === encodeField(stored);
+}
+
+function sameRow(row: Row): Row {
+  return row;
 }
 
 function isSameRow(row: Row, other: Row | undefined): boolean {

@@ -17,6 +17,7 @@
  */
 export type { Change, Version } from './change.ts';
 export {
+  lacksIndexedField,
   needsConversion,
   type PairObserver,
   type RowConverter,
@@ -32,7 +33,7 @@ export { type Key, MAX_PAGE_LENGTH, Page } from './page.ts';
 export { borrowPages, PageArena, type PageHome, PageSlabs, type SharedPages, sharePages } from './page-arena.ts';
 export type { Span } from './range.ts';
 export type { Row } from './row-codec.ts';
-export { checkStoredRow, filledRow } from './row-schema.ts';
+export { checkStoredRow, filledRow, isIdentity } from './row-schema.ts';
 export { acceptsSameRows } from './same-schema.ts';
 export type { TableAccess } from './scan.ts';
 export {

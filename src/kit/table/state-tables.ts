@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
 import { emptyCopy, fillCopy, TABLE } from '../encoding/mod.ts';
+import { sizesOfTrees } from './index-sizes.ts';
 import { Page } from './page.ts';
 import type { Shape } from './row-codec.ts';
 import { isRow } from './row-schema.ts';
@@ -14,7 +15,7 @@ export type Tables = ReadonlyMap<string, TableStore>;
 /** A table in a snapshot. The pages of its indexes follow the encoded state, in this order. */
 export interface StoredTable {
   readonly field: string;
-  /** Only an index with `each` has a size of its own. */
+  /** An index has a size of its own if it has `each`, or stale entries: see `index-sizes.ts`. */
   readonly indexes: ReadonlyArray<IndexSpec & { readonly size?: number }>;
   readonly shapes: readonly Shape[];
   readonly size: number;
@@ -136,7 +137,8 @@ export function describeTables(tables: Tables): StoredTable[] {
       name,
       fields,
       isUnique,
-      ...(each !== undefined && { each, size: tree.size }),
+      ...(each !== undefined && { each }),
+      ...((each !== undefined || tree.size !== size) && { size: tree.size }),
     })),
     shapes: codec.shapes,
     size,
@@ -158,10 +160,14 @@ export function holdPages(stores: Iterable<TableStore>): Page[] {
  * @throws AeronError MALFORMED_DATA
  */
 export function loadTables(state: unknown, stored: readonly StoredTable[], pages: readonly Page[]): unknown {
+  const stated = stored.flatMap(({ indexes, size: rows }) =>
+    indexes.map(({ size }, i) => ({ size: size ?? rows, isExact: i === 0 || size !== undefined })),
+  );
+  const sizes = sizesOfTrees(stated, pages);
   const rest = pages.values();
   const tables = new Map<string, TableStore>();
-  for (const { field, indexes, shapes, size, hash } of stored) {
-    const loaded = indexes.map(({ size: own = size, ...spec }) => ({ ...spec, tree: Tree.load(rest, own) }));
+  for (const { field, indexes, shapes, hash } of stored) {
+    const loaded = indexes.map(({ size: _, ...spec }) => ({ ...spec, tree: Tree.load(rest, sizes.shift()!) }));
     tables.set(field, new TableStore(field, undefined, loaded, shapes, hash));
   }
   if (!rest.next().done) {

@@ -45,7 +45,7 @@ export const CHANGES: readonly Change[] = [
 function migrationOf({ version, changeCount = 0, usesFrom = false }: Variant): string {
   const wholeStep = (convert: string): string => `(old) => ({ ...old, orders: orders.from(old.orders, ${convert}) })`;
   if (version !== undefined && version > 1) {
-    return `version: ${version}, migrate: { ${version - 1}: ${wholeStep(`(row) => ({ ...row, status: 'v${version}' })`)} }`;
+    return `version: ${version}, migrate: { ${version - 1}: ${wholeStep(`(row) => ({ ...row, status: 'v${version}' })`)} }, drops: { ${version - 1}: ['orders.status'] }`;
   }
   const steps = CHANGES.slice(0, changeCount).filter(
     ({ convert, addsDefault }) => convert || (usesFrom && addsDefault),

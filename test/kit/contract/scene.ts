@@ -26,6 +26,7 @@ const ordersRelease = (fee: number) =>
     parts: `
       state: () => ({ orders: [], banned: [] }),
       migrate: { 1: () => ({ orders: [], banned: [] }) },
+      drops: { 1: ['count', 'total'] },
       commands: {
         buy: { access: 'anyone', handle: (state, item, ctx) => state.orders.push(ctx.user?.id + ': ' + item) },
         notify: { access: 'anyone', handle: (_, to, ctx) => ctx.publish('inbox', to) },

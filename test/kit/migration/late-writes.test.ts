@@ -73,8 +73,8 @@ describe('A write to a large state after the trial of a migration', () => {
     assert.match(member.errors.join(), /loses 3 rows of rows/);
   });
 
-  it('is checked in short duty cycles, and warned of without drops', () => {
-    const member = inLongCheck('undefined');
+  it('is checked in short duty cycles', () => {
+    const member = inLongCheck("{ 1: ['rows.coupon'] }");
     const startNs = member.nowNs;
     for (let i = 0; i < 50; i++) {
       member.call(['expire', 3]);
@@ -83,7 +83,7 @@ describe('A write to a large state after the trial of a migration', () => {
     assert(member.nowNs - startNs < 100e6);
     assert.deepEqual(member.offers, []);
     assert.equal(resume(member), 2);
-    assert.match(member.warnings.join(), /loses 1 value of rows\.coupon\. /);
+    assert.match(member.warnings.join(), /Dropped, as declared: 1 value of rows\.coupon/);
   });
 
   it('gets its verdict only while the member leads', () => {

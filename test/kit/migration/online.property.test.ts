@@ -22,6 +22,7 @@ const FIELDS = {
   note: z.string().optional(),
   words: z.array(z.string()).optional(),
   tags: z.array(z.object({ name: z.string() })).optional(),
+  counts: z.map(z.string(), z.int()),
 };
 const INDEXES = { key: 'id', indexes: { byOwner: ['owner', 'at'], byCents: 'cents', byWord: each('words') } };
 
@@ -82,6 +83,29 @@ const CHANGES: Record<string, Change> = {
     options: { unique: { byCode: each('code') } },
     convert: (row) => ({ ...row, code: [row.code, row.code && -row.code] }),
   },
+  'changes an indexed date in place': {
+    convert: (row) => {
+      row.at.setTime(row.at.getTime() + 30);
+      return row;
+    },
+  },
+  'changes a date in the key in place': {
+    options: { key: ['at', 'id'] },
+    convert: (row) => ({ ...row, at: row.at.setTime(row.at.getTime() + 30) && row.at }),
+  },
+  'changes a Map in place': {
+    convert: (row) => ({ ...row, counts: row.counts.set('views', row.counts.get('views') + 1) }),
+  },
+  'adds a field to the key': {
+    fields: { tenant: z.string().default('main') },
+    options: { key: ['tenant', 'id'] },
+    isFilled: true,
+  },
+  'renames the key beside an index of elements': {
+    fields: { id: undefined, slug: z.string() },
+    options: { key: 'slug' },
+    convert: ({ id, ...row }) => ({ ...row, slug: `order ${id}` }),
+  },
   'drops an index': { options: { indexes: { byCents: 'cents' } } },
 };
 
@@ -105,6 +129,7 @@ function writerOf({ state }: ServiceCore, random: (below: number) => number, siz
     at: new Date(random(50)),
     code,
     cents: random(400),
+    counts: new Map([['views', id % 5]]),
     ...(random(3) === 0 && { note: 'n'.repeat(random(random(40) ? 200 : 90_000)) }),
     ...(random(3) > 0 && { words: Array.from({ length: random(4) }, () => `word ${random(9)}`) }),
     ...(random(60) === 0 && { tags: [{ name: 'rare' }] }),

@@ -11,7 +11,7 @@ export type Kind = keyof typeof KINDS;
 export const ALL_KINDS: readonly Kind[] = Object.keys(KINDS) as Kind[];
 
 /** Version 2 renames `qty`, forgets `coupon`, and leaves out the rows below `state.firstId`. */
-export function stockRelease(kind: Kind, version: 1 | 2, drops: string = '{}'): Release {
+export function stockRelease(kind: Kind, version: 1 | 2, drops: string = 'undefined'): Release {
   const { empty, add, list } = KINDS[kind];
   const code = `const { defineService, table } = require('aeron-ts/kit');
     const add = (rows, row) => ${add};

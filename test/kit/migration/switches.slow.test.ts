@@ -53,31 +53,21 @@ describe('A deploy that loses a table', () => {
       assert.equal(await count('orders'), 5);
     }));
 
-  it('from a program that does not ask is refused if the definition has drops, and otherwise warned of', () =>
+  it('from a program that does not ask is refused', () =>
     play(5, async ({ deploy, count }) => {
-      await assert.rejects(deploy(renaming('orders', 'drops: {}')), { code: 'DATA_LOSS' });
-      const notes: string[] = [];
-      await deploy(renaming('orders'), { onProgress: (text) => notes.push(text) });
-      assert.match(notes.join(), /Warning: .* loses all 5 rows of orders/);
-      assert.equal(await count('sales'), 0);
+      await assert.rejects(deploy(renaming('orders')), { code: 'DATA_LOSS' });
+      assert.equal(await count('orders'), 5);
     }));
 });
 
 describe('An image that loses a table', () => {
-  it('is refused if the definition has drops, until that has what the refusal quotes', () =>
+  it('is refused until drops has what the refusal quotes', () =>
     play(5, async ({ site, ship, count, warnings }) => {
-      await ship(renaming('orders', 'drops: {}'));
+      await ship(renaming('orders'));
       assert.equal(await count('orders'), 5);
       const [, advice] = /previous code keeps serving: .* all 5 rows of orders.*?`(.*?)`/.exec(site.reports.join())!;
       await ship(renaming('orders', advice));
       assert.equal(await count('sales'), 0);
       assert.match(warnings.join(), /Dropped, as declared: all 5 rows of orders/);
-    }));
-
-  it('runs with a warning in a project without drops', () =>
-    play(5, async ({ ship, count, warnings }) => {
-      await ship(renaming('orders'));
-      assert.equal(await count('sales'), 0);
-      assert.match(warnings.join(), /loses all 5 rows of orders.*--before-migration.*add `drops: \{\}`/);
     }));
 });

@@ -7,7 +7,8 @@ export const TABLE_CHANGES = [
   ...(['add a field', 'rename a field', 'retype a field', 'remove a field'] as const),
   ...(['add an index', 'add a unique index', 'drop an index'] as const),
 ];
-export type TableChange = (typeof TABLE_CHANGES)[number];
+export const RARE_CHANGES = ['change a date in place', 'change a Map in place', 'add an indexed field'] as const;
+export type TableChange = (typeof TABLE_CHANGES | typeof RARE_CHANGES)[number];
 
 type Row = Record<string, unknown>;
 /** The release that ran it, the id of the row, and the number that its values are made of; -1 deletes the row. */
@@ -16,7 +17,7 @@ export type Write = readonly [release: number, id: number, number: number];
 /** The table of a release, and how the rows of the one before become its rows. */
 interface Layout {
   readonly version: number;
-  /** The type of each field besides `id`, `code` and `note`. */
+  /** The type of each field besides `id`, `code`, `at`, `counts` and `note`. */
   readonly fields: Readonly<Record<string, 'number' | 'string'>>;
   readonly defaults: Row;
   /** The field of each index. */
@@ -31,7 +32,7 @@ const FIRST: Layout = {
   version: 1,
   fields: { a: 'number', b: 'number', c: 'string' },
   defaults: {},
-  indexes: { byA: 'a', byC: 'c' },
+  indexes: { byA: 'a', byC: 'c', byAt: 'at' },
   hasUnique: false,
 };
 
@@ -41,7 +42,15 @@ function rowOf(fields: Layout['fields'], id: number, number: number): Row {
     name,
     type === 'number' ? (number * (i + 2)) % 89 : `text ${(number * (i + 3)) % 23}`,
   ]);
-  return { id, code: number, ...Object.fromEntries(values), ...(number % 3 > 0 && { note: 'n'.repeat(300) }) };
+  const [at, counts] = [new Date(number % 50), new Map([['views', number % 7]])];
+  return {
+    id,
+    code: number,
+    at,
+    counts,
+    ...Object.fromEntries(values),
+    ...(number % 3 > 0 && { note: 'n'.repeat(300) }),
+  };
 }
 
 /** The releases of a service whose table goes through some changes, and a model of its rows. */
@@ -66,6 +75,19 @@ export class ChangingTable {
         ...same,
         fields: { ...fields, [fresh]: 'string' },
         defaults: { ...defaults, [fresh]: 'old' },
+      }),
+      'add an indexed field': () => ({ ...layouts['add a field'](), indexes: { ...indexes, [`by${fresh}`]: fresh } }),
+      'change a date in place': () => ({
+        ...same,
+        version: version + 1,
+        step: '(row) => { row.at.setTime((row.at.getTime() + 30) % 50); return row; }',
+        drops: 'rows.at',
+      }),
+      'change a Map in place': () => ({
+        ...same,
+        version: version + 1,
+        step: "(row) => { row.counts.set('views', row.counts.get('views') + 1); return row; }",
+        drops: 'rows.counts',
       }),
       'rename a field': () => ({
         ...stepped,
@@ -110,7 +132,7 @@ export class ChangingTable {
       const rowOf = ${rowOf};
       const schema = (given) => {
         const row = { ...${JSON.stringify(defaults)}, ...given };
-        const names = ['id', 'code', ...Object.keys(fields), ...('note' in row ? ['note'] : [])];
+        const names = ['id', 'code', 'at', 'counts', ...Object.keys(fields), ...('note' in row ? ['note'] : [])];
         for (const name in fields) if (typeof row[name] !== fields[name]) throw new Error(name + ' has the wrong type');
         return Object.fromEntries(names.map((name) => [name, row[name]]));
       };

@@ -7,7 +7,7 @@ import { feesRelease } from './fees.ts';
 import { releaseSite } from './release-site.ts';
 
 const COMMENT = { before: '/*! Copyright */\n// A comment.\n' };
-const MIGRATION = { parts: 'version: 2, migrate: { 1(state) { state.total = 0; } }' };
+const MIGRATION = { parts: "version: 2, migrate: { 1(state) { state.total = 0; } }, drops: { 1: ['total'] }" };
 
 describe('An image with the same program', () => {
   for (const tool of ['65bcaec4', 'ab2abc82', 'today'] as const) {

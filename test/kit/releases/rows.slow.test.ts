@@ -54,7 +54,7 @@ describe('A change of the rows', () => {
     ]);
     const step = '(s) => ({ rows: new Map([...s.rows].map(([id, { cash }]) => [id, { funds: cash }])) })';
     assert.deepEqual(await problemsOf(`${withField('funds')}, version: 2, migrate: { 1: ${step} }`), []);
-    const mistyped = `${withField('cash')}, version: 2, migrate: { 1(s) { for (const row of s.rows.values()) row.cash = row.csah; } }`;
+    const mistyped = `${withField('cash')}, version: 2, migrate: { 1(s) { for (const row of s.rows.values()) row.cash = row.csah; } }, drops: { 1: ['rows.cash'] }`;
     assert.match(String(await problemsOf(mistyped)), /leaves 'cash' in state\.rows undefined in every row/);
   });
 

@@ -122,6 +122,33 @@ describe('A deploy that changes a table', () => {
       }));
   }
 
+  for (const size of [3, SIZE]) {
+    it(`gives ${size} rows the default that a new index or key needs, unless it differs each time`, () =>
+      play({ size }, async ({ change, run }) => {
+        const indexes = "indexes: { byCurrency: 'currency' }";
+        const counting = {
+          refuses: '!(row.currency ??= ++globalThis.count)',
+          parts: 'hidden: (globalThis.count = 0, [])',
+        };
+        await assert.rejects(change({ ...counting, options: `key: 'id', ${indexes}` }), /another default each time/);
+        await change({ ...WITH_DEFAULT, options: `key: 'id', ${indexes}` });
+        await change({ refuses: "!(row.tenant ??= 'main')", options: `key: ['tenant', 'id'], ${indexes}` });
+        assert.equal(await run('orders.byCurrency.count', { prefix: ['EUR'] }), size);
+        assert.equal(Object(await run('orders.get', ['main', 2])).currency, 'EUR');
+      }));
+
+    it(`reports a step that changes a date of ${size} rows in place, and runs it once`, () =>
+      play({ size }, async ({ change, run }) => {
+        const options = "key: 'id', indexes: { byEnd: 'ends' }";
+        await change({ refuses: '!(row.ends ??= new Date(1000))', options });
+        const step = '{ orders: (row) => (row.ends.setTime(+row.ends + 30), row) }';
+        await assert.rejects(change({ ...stepping(step), options }), new RegExp(`loses ${size} values of orders.ends`));
+        await change({ ...stepping(step, "drops: { 1: ['orders.ends'] }"), options });
+        assert.deepEqual(Object(await run('orders.get', 1)).ends, new Date(1030));
+        assert.equal(await run('orders.byEnd.count', { prefix: [new Date(1030)] }), size);
+      }));
+  }
+
   it('finds a duplicate and a lost value in rows that are written after the leader has converted the table', () =>
     play({ members: 3 }, async ({ change, run, holdFollowers, untilPlanned }) => {
       const attempt = async (edit: OrdersEdit, late: object, plan?: Parameters<typeof change>[1]) => {
@@ -135,7 +162,7 @@ describe('A deploy that changes a table', () => {
       const unique = { refuses: '(row.code ??= null)  && false', options: "key: 'id', unique: { byCode: 'code' }" };
       await run('orders.update', 900, { code: 'A' });
       assert.match(await attempt(unique, { code: 'A' }), /already has a row with code = 'A'/);
-      const dropping = stepping('{ orders: ({ coupon, ...row }) => row }', 'drops: {}');
+      const dropping = stepping('{ orders: ({ coupon, ...row }) => row }');
       assert.match(await attempt(dropping, { coupon: 'spring' }), /loses 1 value of orders\.coupon/);
       const reports: MigrationReport[] = [];
       const confirmMigration = (report: MigrationReport) => reports.push(report) > 0;
@@ -148,7 +175,7 @@ describe('A deploy that changes a table', () => {
 
   it('is not refused for a loss that was corrected after its dry run', () =>
     play({ size: 3 }, async ({ change, run }) => {
-      const dropping = stepping('{ orders: ({ coupon, ...row }) => row }', 'drops: {}');
+      const dropping = stepping('{ orders: ({ coupon, ...row }) => row }');
       await run('orders.update', 1, { coupon: 'spring' });
       await change(dropping, { dryRun: true, confirmMigration: () => true });
       await run('orders.delete', 1);
@@ -224,7 +251,7 @@ describe('A deploy that changes a table', () => {
         2: (old) => ({ ...old, total: old.orders.get(7).number }),
         3: { orders: ({ qty, ...row }) => ({ ...row, amount: qty }) },
         4: { orders: ({ note, ...row }) => ({ ...row, amount: BigInt(row.amount) }) },
-      }`;
+      }, drops: { 4: ['orders.note'] }`;
       await change({ version: 5, options: "key: 'number', indexes: { byAmount: 'amount' }", parts: steps });
       assert.deepEqual(await run('orders.byAmount.get', 1n), { owner: 'user0', number: 0, amount: 1n });
       assert.equal(await run('total.valueOf'), 7);

@@ -7,7 +7,7 @@ import { Draw, type SimulatedMember } from '../../../src/simulation/internal.ts'
 import { SimulatedStandby } from '../../simulation/suites/standby/simulated-standby.ts';
 import { type SeedOutcome, type SuiteOptions, withoutOne } from '../../simulation/suites/suite.ts';
 import { Operator } from '../simulation/operator.ts';
-import { ChangingTable, TABLE_CHANGES, type TableChange } from './changing-table.ts';
+import { ChangingTable, RARE_CHANGES, TABLE_CHANGES, type TableChange } from './changing-table.ts';
 import { releaseSite } from './release-site.ts';
 
 const FAULTS = [
@@ -34,14 +34,16 @@ export interface TableScenario {
 }
 
 export const TABLE_VISITS: readonly string[] = [
-  ...TABLE_CHANGES.map((change) => `table: ${change}`),
+  ...[...TABLE_CHANGES, ...RARE_CHANGES].map((change) => `table: ${change}`),
   ...FAULTS.flatMap((fault) => STAGES.map((stage) => `table: ${fault} at ${stage}`)),
 ];
 
 export function drawTableScenario(seed: number): TableScenario {
   const draw = Draw.seeded(seed, 'table changes');
+  const rare = Draw.seeded(seed, 'rare table changes');
+  const orRare = (change: TableChange): TableChange => (rare.chance(0.3) ? rare.pick(RARE_CHANGES) : change);
   const drawStep = (): Step => ({
-    change: draw.pick(TABLE_CHANGES),
+    change: orRare(draw.pick(TABLE_CHANGES)),
     fault: draw.pick(FAULTS),
     stage: draw.pick(STAGES),
   });

@@ -67,7 +67,8 @@ describe('A deploy with tables', () => {
       await run('more.insert', { id: 1 });
       await assert.rejects(rollback(), /state\.more is stored/);
       await refuse({ fields: 'sales: orders' }, /state\.orders is stored/);
-      const parts = 'migrate: { 1: ({ orders, more, ...rest }) => ({ ...rest, sales: orders }) }';
+      const parts =
+        "migrate: { 1: ({ orders, more, ...rest }) => ({ ...rest, sales: orders }) }, drops: { 1: ['more'] }";
       await change({ version: 2, fields: 'sales: orders', parts });
       await assert.rejects(run('sales.insert', { id: 2 }), { details: { table: 'sales', fields: ['id'] } });
     }));
@@ -89,7 +90,7 @@ describe('A deploy with tables', () => {
       const steps = (last: string) => ({
         version: 3,
         refuses: 'row.qty !== 4',
-        parts: `migrate: { 1(s) { ${double} }, 2(s) { ${last} } }`,
+        parts: `migrate: { 1(s) { ${double} }, 2(s) { ${last} } }, drops: { 1: ['orders.qty'] }`,
       });
       await refuse(steps('s.orders.delete(5); throw new Error("half done");'), /half done/, 'UPGRADE_FAILED');
       await refuse(steps(''), /get\(0\).*field 'qty': is 2; convert the data in migrate\[2\]/);
@@ -106,7 +107,8 @@ describe('A deploy with tables', () => {
         await refuse({ refuses }, /state\.orders\.get\(9+\) .* field 'qty': is -7; set version: 2 .* migrate\[1\]/);
         await refuse({ refuses, parts: "hidden: ['id', 'qty']" }, /get\(\(hidden\)\) .* field 'qty'; set/);
         await refuse({ refuses: '(row.qty += 1) < -9' }, /changes field 'qty'/);
-        const fixing = (id: number) => `migrate: { 1(s) { s.orders.update(${id}, { qty: 0 }); } }`;
+        const fixing = (id: number) =>
+          `migrate: { 1(s) { s.orders.update(${id}, { qty: 0 }); } }, drops: { 1: ['orders.qty'] }`;
         await refuse({ refuses, version: 2, parts: fixing(0) }, /is -7/);
         await change({ refuses, version: 2, parts: fixing(last) });
         await assert.rejects(run('orders.update', 0, { qty: -1 }), { code: 'INVALID_ROW' });

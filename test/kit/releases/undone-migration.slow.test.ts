@@ -19,7 +19,7 @@ it('An image does not rerun a migration that a restore has undone, and the next 
   test.after(() => rmSync(root, { recursive: true, force: true }));
   const members = [`localhost:${ownPorts()}`];
   const migration = (step: string, before = '') =>
-    buildFees('today', 2, { before, parts: `version: 2, migrate: { 1(state) { ${step} } }` });
+    buildFees('today', 2, { before, parts: `version: 2, migrate: { 1(state) { ${step} } }, drops: { 1: ['total'] }` });
   const isSettled = (client: ServiceClient<Fees>) => {
     callerOf(client).askForFacts();
     const isMarked = existsSync(join(root, 'new/fees-0/releases/image-not-recorded'));

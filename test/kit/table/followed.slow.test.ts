@@ -71,7 +71,10 @@ describe('A projection of a table', () => {
       await assert.rejects(call('fill', 5, 15), { code: 'DUPLICATE_KEY' });
       site.restart(site.cluster.leader!);
       await call('run', 'orders.update', 10, { qty: 2 });
-      await change({ version: 2, parts: `${followed()} migrate: { 1: (old) => ({ ...old, count: 1 }) }` });
+      await change({
+        version: 2,
+        parts: `${followed()} migrate: { 1: (old) => ({ ...old, count: 1 }) }, drops: { 1: ['count'] }`,
+      });
       await call('fill', 200, 230);
       await untilEqual(db);
       assert.deepEqual([db.rebuilds, db.writes], [1, 200 + 10 + 1 + 30]);
@@ -80,7 +83,7 @@ describe('A projection of a table', () => {
       await untilEqual(db);
       const migrate =
         'migrate: { 2: (old) => ({ ...old, orders: orders.from(old.orders, (row) => ({ ...row, qty: 7 })) }) }';
-      await change({ version: 3, parts: `${followed()} ${migrate}` });
+      await change({ version: 3, parts: `${followed()} ${migrate}, drops: { 2: ['orders.qty'] }` });
       await untilEqual(db);
       assert.deepEqual([db.rebuilds, db.rows.get(10)!.qty], [3, 7]);
       stop();

@@ -64,7 +64,7 @@ describe('A deploy in simulate()', () => {
 
   it('checks the invariant after the migration', () =>
     assert.rejects(
-      rehearse(counter(1, { version: 2, migrate: { 1: () => ({ count: -1 }) } }), {
+      rehearse(counter(1, { version: 2, migrate: { 1: () => ({ count: -1 }) }, drops: { 1: ['count'] } }), {
         invariant: ({ count }: { count: number }) => count >= 0,
       }),
       /does not hold after the migration to version 2/,

@@ -150,6 +150,7 @@ describe('A simulation finds', () => {
       state,
       commands,
       migrate: { 1: ({ opened }: { accounts: string[]; opened: number }) => ({ accounts: [], opened }) },
+      drops: { 1: ['accounts'] },
     });
     const options = {
       ...QUIET,

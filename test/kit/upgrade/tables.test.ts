@@ -52,7 +52,10 @@ describe('Tables in an upgrade with previous', () => {
   const edits: Record<string, OrdersEdit> = {
     'a new index': { options: BY_OWNER },
     'a new key': { options: "key: ['owner', 'id']" },
-    'a migration': { options: BY_OWNER, parts: 'migrate: { 1(s) { s.orders.delete(3); } }' },
+    'a migration': {
+      options: BY_OWNER,
+      parts: "migrate: { 1(s) { s.orders.delete(3); } }, drops: { 1: ['orders[]'] }",
+    },
   };
   for (const [name, edit] of Object.entries(edits)) {
     it(`end the same after ${name}, with or without a snapshot in the pause`, () => {
@@ -81,7 +84,10 @@ describe('Tables in an upgrade with previous', () => {
       return row;
     };
     const thread = new PlayedThread();
-    const member = filled({ ...after({}), state: () => ({ orders: table(counted, { key: 'id' }) }) }, thread);
+    const member = filled(
+      { ...after({}), state: () => ({ count: 0, total: 0, orders: table(counted, { key: 'id' }) }) },
+      thread,
+    );
     member.expire('check');
     answer(member, thread, 20_000);
     assert.equal(checks, 0);
@@ -96,7 +102,10 @@ describe('Tables in an upgrade with previous', () => {
 
   for (const later of [0, 600]) {
     it(`refuse a row written after the trial and before ${later} others, unless the migration converts it`, () => {
-      const outcomes = ['', 'migrate: { 1(s) { s.orders.update(500, { qty: 0 }); } }'].map((parts) => {
+      const outcomes = [
+        '',
+        "migrate: { 1(s) { s.orders.update(500, { qty: 0 }); } }, drops: { 1: ['orders.qty'] }",
+      ].map((parts) => {
         const thread = new PlayedThread();
         const member = filled(after({ refuses: 'row.qty < 0', parts }), thread);
         member.expire('check');
@@ -146,7 +155,7 @@ describe('A migration that loses rows', () => {
   const adviceIn = (message: string): string => /`(drops: .*?)`/.exec(message)?.[1] ?? assert.fail(message);
 
   for (const size of [10, SIZE]) {
-    it(`of ${size} with previous is refused until drops declares it, and only warned of without drops`, () => {
+    it(`of ${size} with previous is refused until drops declares it`, () => {
       const upgraded = (edit: OrdersEdit) => {
         const member = new HostedService(after(edit), ['a:1'], undefined, true).begin(first);
         member.call(['fill', [0, size]]);
@@ -154,19 +163,18 @@ describe('A migration that loses rows', () => {
         member.work();
         return { version, errors: member.errors.join(), log: member.warnings.join('\n') };
       };
-      const refused = upgraded(lossy('drops: {}'));
-      const [declared, warned] = [upgraded(lossy(adviceIn(refused.errors))), upgraded(lossy(''))];
-      assert.deepEqual([refused.version, declared.version, warned.version], [1, 2, 2]);
+      const refused = upgraded(lossy(''));
+      const declared = upgraded(lossy(adviceIn(refused.errors)));
+      assert.deepEqual([refused.version, declared.version], [1, 2]);
       assert.match(declared.log, /Dropped, as declared: 1 row of orders$/);
-      assert.match(warned.log, /loses 1 row of orders\. `aeron restore --before-migration`/);
-      assert.doesNotMatch(warned.log, /user1/);
-      assert.equal(upgraded({ fields: 'sales: orders', parts: 'drops: {}' }).version, 1, 'a table that is left behind');
+      assert.doesNotMatch(declared.log, /user1/);
+      assert.equal(upgraded({ fields: 'sales: orders' }).version, 1, 'a table that is left behind');
     });
   }
 
   it('is noticed in the pause if they were written after the trial', () => {
     const thread = new PlayedThread();
-    const member = host(after(lossy('drops: {}')), thread).begin(first);
+    const member = host(after(lossy('')), thread).begin(first);
     member.call(['fill', [0, 2]]);
     member.expire('check');
     answer(member, thread);
@@ -179,11 +187,10 @@ describe('A migration that loses rows', () => {
   it('is checked at a start from a snapshot', () => {
     const member = filled(first);
     const restart = (drops: string) => host(define({ version: 2, ...lossy(drops) })).startFrom(member);
-    assert.throws(() => restart('drops: {}'), { code: 'DATA_LOSS', message: /`drops: \{ 1: \['orders\[\]'\] \}`/ });
+    for (const drops of ['', 'drops: {}']) {
+      assert.throws(() => restart(drops), { code: 'DATA_LOSS', message: /`drops: \{ 1: \['orders\[\]'\] \}`/ });
+    }
     assert.deepEqual(restart("drops: { 1: ['orders[]'] }").errors, []);
-    const warned = restart('');
-    assert.match(warned.errors.join(), /WARN.*loses 1 row of orders/);
-    assert.equal(warned.service.core.state.tables.get('orders')!.size, SIZE - 1);
   });
 });
 

@@ -68,7 +68,6 @@ export class TicketProject {
       export const tickets = defineService({
         name: 'tickets',
         ${migration === undefined ? '' : `version: 2, migrate: { 1: ${migration} },`}
-        drops: {},
         state: () => ({ tickets: [] }),
         effects: { mail: effect() },
         commands: {

@@ -9,7 +9,9 @@ import {
   hashOf,
   isSupportedFormat,
   type LogFormat,
+  type LogRules,
   NEWEST_FORMAT,
+  NEWEST_LOG_RULES,
   roughLength,
 } from '../../encoding/mod.ts';
 import {
@@ -34,6 +36,7 @@ import type { OutboxSnapshot } from './outbox.ts';
 import { PackedKeys, type PackedKeysSnapshot } from './packed-keys.ts';
 import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
+import { type Shape, shapeOf } from './shapes.ts';
 import { type TableWork, tablesFor } from './table-changes.ts';
 import { firstRowStep, withConvertedRows } from './table-conversions.ts';
 import type { Timer } from './timers.ts';
@@ -48,7 +51,7 @@ export interface SnapshotHeader {
 }
 
 /** The complete replicated state, as plain data. */
-interface Snapshot {
+export interface Snapshot {
   /** Set since the first deploy. It comes first, so that tools can detect it without reading the state. */
   readonly releases?: ReleaseTable;
   /** It has null in place of each table. */
@@ -56,6 +59,7 @@ interface Snapshot {
   readonly tables?: readonly StoredTable[];
   /** The fields of the initial state in the version of the definition that took the snapshot; missing in older snapshots. */
   readonly initialFields?: readonly string[];
+  readonly initialShape?: Shape;
   readonly clients: ReadonlyArray<Omit<Client, 'outcomes'> & { readonly outcomes: ReadonlyMap<number, Uint8Array> }>;
   /** Set only if the service remembers idempotency keys, oldest first. */
   readonly keys?: ReadonlyArray<readonly [key: string, callHash: number, timeMs: number, outcome: Uint8Array]>;
@@ -92,11 +96,13 @@ export function snapshotOfCore(core: ServiceCore): Snapshot {
   const outbox = core.outbox.snapshot();
   const { raw, tables } = core.state;
   const followed = core.followed?.marks ?? [];
+  const initial = initialOf(core.service);
   return {
     ...(core.releases.table.lastId > 0 && { releases: core.releases.table }),
     state: mapTables(raw, () => null, tables),
     ...(tables.size > 0 && { tables: describeTables(tables) }),
-    initialFields: initialFieldsOf(core.service),
+    initialFields: fieldsOf(initial),
+    ...(core.rules.checkedStarts && { initialShape: shapeOf(initial) }),
     clients: [...core.clients].map((client) => ({ ...client, outcomes: new Map(client.outcomes) })),
     ...(core.keys.size > core.keys.packed.size && {
       keys: Array.from(core.keys, ({ key, callHash, timeMs, outcome }) => [key, callHash, timeMs, outcome] as const),
@@ -123,7 +129,7 @@ export function snapshotOfCore(core: ServiceCore): Snapshot {
 
 /**
  * Restores a service from a snapshot. The state of an older version is migrated by the steps of `migrate`. Fields that
- * were added to the initial state since then get their initial value.
+ * were added to the initial state since then get their initial value. No log entry records that, so the newest rules apply.
  * @param activeIn returns the code of the active release, which replaces `program`
  * @param pages those of its tables. The service takes over one hold of each.
  * @param work to treat the tables as a deploy does
@@ -134,14 +140,14 @@ export function decodeSnapshot(
   header: SnapshotHeader,
   bytes: Uint8Array,
   report: (error: AeronError) => void,
-  activeIn?: (releases: ReleaseTable | undefined) => AnyService | undefined,
+  activeIn?: (snapshot: Snapshot) => AnyService | undefined,
   pages: readonly Page[] = [],
   work?: TableWork,
 ): ServiceCore {
   checkFormat(header);
   const snapshot = decoded(bytes, pages);
   useTimeZone(snapshot.timeZone);
-  const service = activeIn?.(snapshot.releases) ?? program;
+  const service = activeIn?.(snapshot) ?? program;
   checkHeader(service, header);
   const from = header.serviceVersion;
   const failure = (step: number, cause: unknown) =>
@@ -152,10 +158,16 @@ export function decodeSnapshot(
       { cause },
     );
   const initial = initialStateOf(service);
-  const stored = migrated(service, from, snapshot.state, failure);
+  const stored = migrated(service, from, snapshot.state, failure, NEWEST_LOG_RULES);
   const state = completed(stored, initial, snapshot.initialFields);
   const isOwned = from === service.version;
-  const declared = tablesFor(service, { version: from, hidden: [] }, { stored, state, initial, isOwned }, work);
+  const declared = tablesFor(
+    service,
+    { version: from, hidden: [] },
+    { stored, state, initial, isOwned },
+    NEWEST_LOG_RULES,
+    work,
+  );
   const length = isOwned ? snapshot.stateLength + growthOfTables(state, declared) : undefined;
   return filled(new ServiceCore(service, declared, report, header.format as LogFormat, length), snapshot);
 }
@@ -163,6 +175,7 @@ export function decodeSnapshot(
 /**
  * Creates a later version of a service, with a migrated copy of the state and nothing else: see `continueIn`. The given one is
  * unchanged, whatever the steps of `migrate` do.
+ * @param rules those of the log, for a switch that it records
  * @throws AeronError UPGRADE_FAILED; NOT_PLAIN_DATA if a step has not returned plain data
  */
 export function migratedCore(
@@ -171,15 +184,21 @@ export function migratedCore(
   report: (error: AeronError) => void,
   afterSteps = (state: unknown) => state,
   work?: TableWork,
+  rules: LogRules = NEWEST_LOG_RULES,
 ): ServiceCore {
   useTimeZone(core.timeZone);
   const copy = copyState(core.state.raw);
   const failure = (step: number, cause: unknown) =>
     new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
-  const stored = afterSteps(migrated(next, core.service.version, copy, failure));
+  const stored = afterSteps(migrated(next, core.service.version, copy, failure, rules));
   const initial = initialStateOf(next);
-  const state = completed(stored, initial, initialFieldsOf(core.service));
-  return new ServiceCore(next, tablesFor(next, core.service, { stored, state, initial }, work), report, core.format);
+  const state = completed(stored, initial, fieldsOf(initialOf(core.service)));
+  return new ServiceCore(
+    next,
+    tablesFor(next, core.service, { stored, state, initial }, rules, work),
+    report,
+    core.format,
+  );
 }
 
 /** Whether a step of `migrate` lies between two versions. */
@@ -198,15 +217,16 @@ export function sharingCore(
   report: (error: AeronError) => void,
   kept: unknown,
   work?: TableWork,
+  rules: LogRules = NEWEST_LOG_RULES,
 ): ServiceCore {
   useTimeZone(core.timeZone);
   const stored = core.state.raw as Readonly<Record<string, unknown>>;
   const initial = initialStateOf(next);
-  const state = completed(kept, initial, initialFieldsOf(core.service)) as typeof stored;
+  const state = completed(kept, initial, fieldsOf(initialOf(core.service))) as typeof stored;
   const added =
     state === stored ? [] : Object.entries(state).filter(([field, value]) => !Object.is(value, stored[field]));
   const length = core.stateLength + (added.length === 0 ? 0 : roughLength(added));
-  const declared = tablesFor(next, core.service, { stored: kept, state, initial }, work);
+  const declared = tablesFor(next, core.service, { stored: kept, state, initial }, rules, work);
   const shared = new ServiceCore(next, declared, report, core.format, length + growthOfTables(state, declared));
   const before = tablesIn(state);
   const converted = [...shared.state.tables].filter(([field, { hash }]) => hash !== before.get(field)!.hash);
@@ -309,13 +329,14 @@ function migrated(
   from: number,
   state: unknown,
   failure: (step: number, cause: unknown) => AeronError,
+  rules: LogRules,
 ): unknown {
   const { migrate } = service;
   let result = state;
   for (let step = from, end = firstRowStep(service, from); step < end; step++) {
     const rows = rowStepOf(migrate[step]);
     const run = (): unknown =>
-      rows ? withConvertedRows(result, rows, tablesIn(service.state())) : migrate[step]?.(result as never);
+      rows ? withConvertedRows(result, rows, tablesIn(service.state()), rules) : migrate[step]?.(result as never);
     try {
       result = migrate[step] === undefined ? result : withOpenTables(result);
       result = partOf(service, `migrate[${step}]`, run)() ?? result;
@@ -342,8 +363,8 @@ function completed(state: unknown, initial: unknown, known: readonly string[] = 
   return added.length === 0 ? state : { ...(state as object), ...(copies as object) };
 }
 
-function initialFieldsOf(service: AnyService): string[] {
-  return fieldsOf(scoped(service, () => service.state())());
+function initialOf(service: AnyService): unknown {
+  return scoped(service, () => service.state())();
 }
 
 function fieldsOf(state: unknown): string[] {

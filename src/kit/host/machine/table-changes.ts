@@ -1,7 +1,8 @@
 import { AeronError } from '../../../platform/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { propertyStep } from '../../encoding/mod.ts';
+import { type LogRules, propertyStep } from '../../encoding/mod.ts';
 import {
+  lacksIndexedField,
   rewritesRows,
   storeOf,
   type TableChange,
@@ -18,6 +19,8 @@ type Fields = Readonly<Record<string, unknown>>;
 export interface TableWork {
   /** The tables whose rows get the fields that their next schema adds. */
   readonly filled: readonly string[];
+  /** Returns whether a table without a row step gets them too. */
+  lacksDefaults?(stored: TableStore, declared: TableStore): boolean;
   /** Returns the table for the next code, if that needs no work now. */
   prepared?(stored: TableStore, change: TableChange): TableStore | undefined;
 }
@@ -41,6 +44,7 @@ export function tablesFor(
   next: AnyService,
   old: Earlier,
   { stored, state, initial, isOwned = false }: Migrated,
+  rules: LogRules,
   work?: TableWork,
 ): unknown {
   const [declaredTables, storedTables] = [tablesIn(initial), tablesIn(stored)];
@@ -68,11 +72,17 @@ export function tablesFor(
     if (!storedTables.has(field)) {
       return undefined; // It has the initial rows of the next code.
     }
-    const change = changeOf(declared, converters.get(field), work?.filled.includes(field));
+    const steps = converters.get(field);
+    const isFilled = work?.filled.includes(field) || (steps === undefined && work?.lacksDefaults?.(store, declared));
+    const change = changeOf(declared, rules, steps, isFilled);
     const prepared = store.field === field ? work?.prepared?.(store, change) : undefined;
-    return (
-      prepared ?? (rewritesRows(change) ? converted(old, next, store.copyAs(field, undefined), change) : undefined)
-    );
+    if (prepared !== undefined) {
+      return prepared;
+    }
+    const isRewritten = rewritesRows(change) || (rules.convertedKeys && lacksIndexedField(store, change));
+    return isRewritten
+      ? converted(old, next, store.copyAs(field, undefined), { ...change, isFilled: true })
+      : undefined;
   });
 }
 

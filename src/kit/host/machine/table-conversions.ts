@@ -1,7 +1,7 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { AeronError } from '../../../platform/mod.ts';
 import { type AnyService, isHidden, Rejection, type RowStep, rowStepOf } from '../../definition/mod.ts';
-import { propertyStep, show } from '../../encoding/mod.ts';
+import { type LogRules, propertyStep, show } from '../../encoding/mod.ts';
 import {
   asRowStep,
   type IndexSpec,
@@ -58,17 +58,18 @@ export function convertersOf(next: AnyService, from: number): Map<string, RowCon
 
 export function changeOf(
   { schema, indexes }: TableStore,
+  rules: LogRules,
   converters: readonly RowConverter[] = [],
   isFilled: boolean = false,
 ): TableChange {
-  return { schema, indexes, converters, isFilled };
+  return { schema, indexes, converters, isFilled, rules };
 }
 
 /**
  * Runs a row step before a function of the state. The declarations of that version are gone, so each table keeps the key and
  * the indexes whose fields its rows still have.
  */
-export function withConvertedRows(state: unknown, step: RowStep, declared: Tables): unknown {
+export function withConvertedRows(state: unknown, step: RowStep, declared: Tables, rules: LogRules): unknown {
   return mapTables(state, (store, field) => {
     if (!Object.hasOwn(step, field)) {
       return viewOf(store);
@@ -85,6 +86,7 @@ export function withConvertedRows(state: unknown, step: RowStep, declared: Table
       indexes,
       converters: [convert],
       isFilled: false,
+      rules,
     });
     return viewOf(asRowStep(() => conversion.finish()));
   });
@@ -138,7 +140,8 @@ export function rowProblem(old: Earlier, next: AnyService, store: TableStore, ro
   const problem = `${placeOfRow(store, row, hides)} does not match the schema of its table: ${reason}`;
   const isMissing = path !== undefined && !path.includes('.') && row[path] === undefined;
   const first = isMissing ? 'if the field is new, give it a default or make it optional; otherwise ' : '';
-  return withRemedy(old, next, [problem], first)[0]!;
+  const step = violation.startsWith('its schema adds ') ? `, as in \`{ ${store.field}: (row) => row }\`` : '';
+  return withRemedy(old, next, [problem], first)[0]! + step;
 }
 
 /** @param first a simpler remedy, which precedes the migration */

@@ -1,5 +1,6 @@
 import { guardedPart, inTimeZone } from '../../../platform/guard/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
+import { type LogRules, NEWEST_LOG_RULES } from '../../encoding/mod.ts';
 import { rewritesRows, type TableChange, TableConversion, type TableStore, tablesIn } from '../../table/mod.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import type { TablePlan } from '../machine/releases.ts';
@@ -24,20 +25,29 @@ export class Conversions implements TableWork {
   readonly plan: TablePlan;
   readonly next: AnyService;
   readonly #core: ServiceCore;
+  readonly #rules: LogRules;
   readonly #tables = new Map<string, Early>();
 
   /** @param isCompared whether to count what the rows lose, which only the leader needs */
-  constructor(core: ServiceCore, next: AnyService, hash: string, plan: TablePlan, isCompared: boolean) {
+  constructor(
+    core: ServiceCore,
+    next: AnyService,
+    hash: string,
+    plan: TablePlan,
+    isCompared: boolean,
+    rules: LogRules = NEWEST_LOG_RULES,
+  ) {
     this.hash = hash;
     this.plan = plan;
     this.next = next;
     this.#core = core;
+    this.#rules = rules;
     const old = core.service;
     const declared = tablesIn(inTimeZone(core.timeZone, () => initialStateOf(next)));
     const converters = convertersOf(next, old.version);
     for (const field of plan.early) {
       const source = core.state.tables.get(field)!;
-      const change = changeOf(declared.get(field)!, converters.get(field), plan.filled.includes(field));
+      const change = changeOf(declared.get(field)!, rules, converters.get(field), plan.filled.includes(field));
       const newObserver = (): ConvertedRows => new ConvertedRows(source, [...old.hidden, ...next.hidden]);
       const mayLose = isCompared && next.version > old.version && rewritesRows(change);
       const conversion = new TableConversion(source, change, mayLose ? newObserver : undefined);
@@ -127,7 +137,10 @@ export class Conversions implements TableWork {
   }
 
   isFor(core: ServiceCore, hash: string, plan: TablePlan): boolean {
-    return core === this.#core && hash === this.hash && JSON.stringify(plan) === JSON.stringify(this.plan);
+    const hasSameRules = core.format === this.#rules.format;
+    return (
+      core === this.#core && hasSameRules && hash === this.hash && JSON.stringify(plan) === JSON.stringify(this.plan)
+    );
   }
 
   #sum(numberOf: (conversion: TableConversion) => number): number {

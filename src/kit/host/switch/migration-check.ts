@@ -1,11 +1,10 @@
-import { AeronError, AeronEvent } from '../../../agrona/internal.ts';
+import { AeronError } from '../../../agrona/internal.ts';
 import type { AnyService } from '../../definition/mod.ts';
-import { decode, hashOf } from '../../encoding/mod.ts';
-import { copyState, loadTables, type Page, type StoredTable } from '../../table/mod.ts';
+import { hashOf } from '../../encoding/mod.ts';
+import { copyState } from '../../table/mod.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, type DeployFailure, INTERRUPTED } from '../machine/releases.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
-import type { SnapshotHeader } from '../machine/snapshot.ts';
 import { convertersOf, hasStateStep } from '../machine/table-conversions.ts';
 import { type Fields, isFields } from './collections.ts';
 import { type Comparison, compareStates } from './compare-states.ts';
@@ -25,7 +24,6 @@ import type { Work } from './row-pairs.ts';
 import { switchFailure } from './state-check.ts';
 
 const ROWS_PER_PAGE = 128;
-const HOW_TO_REFUSE = 'To have such a migration refused, add `drops: {}` to the definition';
 
 /** The state from which a migration starts. */
 interface Stored {
@@ -43,8 +41,7 @@ export function migrationReportOf(old: ServiceCore, next: ServiceCore): Migratio
  * Decides whether a switch may lose what it loses. Only leaders ask, and log their decision:
  *
  *     an operator who has sent a list of accepted losses   gets the report after a dry run, and instead of another loss
- *     anybody else, if the definition has `drops`          is refused a loss that it does not declare
- *     anybody else                                         gets a warning
+ *     anybody else                                         is refused a loss that `drops` does not declare
  */
 export class MigrationCheck {
   #work: Work<MigrationReport> | undefined;
@@ -83,7 +80,7 @@ export class MigrationCheck {
     if (accepted !== undefined) {
       return deploy!.dryRun || !isAccepted(report, accepted) ? asFailure(shortened(report)) : undefined;
     }
-    return isRefused(report) ? { ...switchFailure(refusalOf(report)), code: 'DATA_LOSS' } : undefined;
+    return undeclaredIn(report).length > 0 ? { ...switchFailure(refusalOf(report)), code: 'DATA_LOSS' } : undefined;
   }
 
   /**
@@ -112,20 +109,15 @@ export class MigrationCheck {
   takeNotices({ service }: ServiceCore): string[] {
     const report = this.#report;
     this.#report = undefined;
-    if (report?.toVersion !== service.version) {
-      return [];
-    }
-    const warning = `${lossSentence(report)}. \`aeron restore --before-migration\` returns to the earlier data. ${HOW_TO_REFUSE}`;
-    return [
-      ...(report.collections.length > 0 ? reportLines(shortened(report), false) : []),
-      ...(undeclaredIn(report).length > 0 ? [warning] : []),
-    ];
+    return report?.toVersion === service.version && report.collections.length > 0
+      ? reportLines(shortened(report), false)
+      : [];
   }
 }
 
 /** Returns the report of a deploy that has no migration. */
 export function emptyReport({ version }: AnyService): MigrationReport {
-  return { fromVersion: version, toVersion: version, collections: [], losses: [], requiresDeclaration: false };
+  return { fromVersion: version, toVersion: version, collections: [], losses: [] };
 }
 
 /** Adds the tables that were compared during their conversion, by their fields. */
@@ -145,45 +137,16 @@ export function withComparisons(
 
 /**
  * Checks a start from the snapshot of an earlier version, where no leader can decide.
- * @param load migrates the snapshot, and takes over one hold of each page
  * @throws AeronError DATA_LOSS
  */
-export function checkedStart(
-  { serviceVersion: version }: SnapshotHeader,
-  bytes: Uint8Array,
-  pages: readonly Page[],
-  load: () => ServiceCore,
-  warn: (warning: AeronError) => void,
-): ServiceCore {
-  for (const page of pages) {
-    page.holders++;
-  }
-  const next = load();
-  if (next.service.version === version) {
-    for (const page of pages) {
-      page.holders--;
-    }
-    return next;
-  }
-  const snapshot = decode(bytes) as { state: unknown; tables?: StoredTable[]; initialFields?: string[] };
-  const state = loadTables(snapshot.state, snapshot.tables ?? [], pages);
-  // Of the old initial state, the snapshot has only the names.
-  const initial = snapshot.initialFields && Object.fromEntries(snapshot.initialFields.map((name) => [name, undefined]));
-  const report = finished(compare({ service: { version, hidden: [] }, state, initial }, next));
-  if (isRefused(report)) {
+export function checkLosses(old: Stored, next: ServiceCore): void {
+  const report = finished(compare(old, next));
+  if (undeclaredIn(report).length > 0) {
     throw new AeronError(
       'DATA_LOSS',
-      `${refusalOf(report).message}. The data is unchanged, and version ${version} can still run`,
+      `${refusalOf(report).message}. The data is unchanged, and version ${old.service.version} can still run`,
     );
   }
-  if (undeclaredIn(report).length > 0) {
-    warn(new AeronEvent('DATA_LOSS', `${lossSentence(report)}. ${HOW_TO_REFUSE}`));
-  }
-  return next;
-}
-
-function isRefused(report: MigrationReport): boolean {
-  return report.requiresDeclaration && undeclaredIn(report).length > 0;
 }
 
 function refusalOf(report: MigrationReport): AeronError {
@@ -262,7 +225,6 @@ function reportOf(
     losses: losses
       .map((loss) => ({ ...loss, isDeclared: covers(declared, loss.path) }))
       .sort((a, b) => Number(a.isDeclared) - Number(b.isDeclared)),
-    requiresDeclaration: drops !== undefined,
   };
 }
 

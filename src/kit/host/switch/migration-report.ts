@@ -15,8 +15,6 @@ export interface MigrationReport {
   readonly collections: readonly CollectionChange[];
   /** Those that are not declared come first. */
   readonly losses: readonly DataLoss[];
-  /** Whether the definition has `drops`, so that a loss must be declared or confirmed. */
-  readonly requiresDeclaration: boolean;
   /** In the review of a deploy: the estimated time for which its switch pauses calls, in milliseconds. */
   readonly pauseMs?: number;
   /** In the review of a deploy: whether that time grows with the state. */

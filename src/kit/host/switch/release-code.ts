@@ -1,6 +1,7 @@
 import { AeronError } from '../../../agrona/internal.ts';
 import { unguarded } from '../../../platform/guard/mod.ts';
 import type { AnyService } from '../../definition/mod.ts';
+import type { LogRules } from '../../encoding/mod.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, nameOfRelease } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
@@ -47,7 +48,7 @@ export class ReleaseCode {
   }
 
   /** Returns the release of a deploy, with a migrated copy of the state, or with the state itself if `sharesState`. */
-  migrate(core: ServiceCore, deploy: Deploy, work: TableWork, timeoutMs?: number): ServiceCore {
+  migrate(core: ServiceCore, deploy: Deploy, work: TableWork, rules: LogRules, timeoutMs?: number): ServiceCore {
     const next = this.load(deploy.hash, core.releases.bytesOf(deploy), timeoutMs);
     if (deploy.isFirst) {
       return new ServiceCore(next, initialStateOf(next), this.#report, core.format);
@@ -55,8 +56,8 @@ export class ReleaseCode {
     const keep = (state: unknown): unknown =>
       deploy.dropUnusedFields ? withoutUnusedFields(core.service, next, state) : state;
     return sharesState(core, next, deploy)
-      ? sharingCore(core, next, this.#report, keep(core.state.raw), work)
-      : migratedCore(core, next, this.#report, keep, work);
+      ? sharingCore(core, next, this.#report, keep(core.state.raw), work, rules)
+      : migratedCore(core, next, this.#report, keep, work, rules);
   }
 }
 

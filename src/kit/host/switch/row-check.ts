@@ -5,6 +5,7 @@ import {
   acceptsSameRows,
   checkStoredRow,
   filledRow,
+  isIdentity,
   type Key,
   type Page,
   type Row,
@@ -13,7 +14,7 @@ import {
 } from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
 import type { ServiceCore } from '../machine/service-core.ts';
-import { convertersOf, rowProblem } from '../machine/table-conversions.ts';
+import { convertersOf, type Earlier, rowProblem } from '../machine/table-conversions.ts';
 import { isLarge, type TablePlanner } from './table-planner.ts';
 
 /*
@@ -52,6 +53,40 @@ export function rowProblems(old: ServiceCore, next: ServiceCore, { planner, writ
       []
     );
   });
+}
+
+/**
+ * At a start: checks all rows of a table against its declared schema.
+ * @returns the first row that only lacks a default, and the first one that does not fit, each as a problem
+ */
+export function scanStoredRows(
+  old: Earlier,
+  next: AnyService,
+  store: TableStore,
+  schema: TableStore['schema'],
+  idle: (() => void) | undefined,
+): { readonly lack: string | undefined; readonly problem: string | undefined } {
+  let lack: string | undefined;
+  let problem: string | undefined;
+  const check = partOf(next, `the schema of ${store.title}`, (page: Page): void => {
+    for (const row of rowsIn(store, [page])) {
+      const violation = violationOf(schema, row);
+      const misfit = violation && violationOf(schema, row, filledRow);
+      if (misfit !== undefined) {
+        problem = rowProblem(old, next, store, row, misfit);
+        return;
+      }
+      lack ??= violation && rowProblem(old, next, store, row, violation);
+    }
+  });
+  for (const page of isIdentity(schema) ? [] : pagesOf(store)) {
+    check(page);
+    if (problem !== undefined) {
+      break;
+    }
+    idle?.();
+  }
+  return { lack, problem };
 }
 
 function unconvertedIn(old: ServiceCore, next: ServiceCore): TableStore[] {

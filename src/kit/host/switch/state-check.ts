@@ -1,5 +1,5 @@
 import { AeronError, messageOf } from '../../../agrona/internal.ts';
-import type { AnyService } from '../../definition/mod.ts';
+import { type AnyService, rowStepOf } from '../../definition/mod.ts';
 import { TrackedState } from '../../state/mod.ts';
 import { lengthOfTables } from '../../table/mod.ts';
 import type { Deploy, DeployFailure } from '../machine/releases.ts';
@@ -7,7 +7,7 @@ import type { ServiceCore } from '../machine/service-core.ts';
 import { isTimerSuspended } from '../machine/suspension.ts';
 import { sharesState } from './release-code.ts';
 import { type RowFacts, rowProblems } from './row-check.ts';
-import { declaredShapeProblems, migrationProblems, shapeProblems } from './state-shape.ts';
+import { migrationProblems, shapeProblems } from './state-shape.ts';
 
 /** A failure has to fit into one message of a service. */
 const MAX_MESSAGE_LENGTH = 2400;
@@ -21,7 +21,7 @@ const OWN_CODES = new Set([
 
 /**
  * Returns why the next code must not take over. Only leaders ask, so stricter checks in a later aeron-ts do not affect replays.
- * @param deploy undefined for a definition with `previous`, which is held only to the schemas that it declares
+ * @param deploy undefined for a definition with `previous`
  * @param checksRows whether `stateSchema` runs even if there is no migration
  */
 export function checkState(
@@ -39,9 +39,7 @@ export function checkState(
       ),
     );
   }
-  const problems = deploy
-    ? releaseProblems(old, sharesState(old, next.service, deploy) ? forSharedState(next, checksRows) : next)
-    : declaredShapeProblems(old.service, next.service, next.state.raw);
+  const problems = codeProblems(old, sharesState(old, next.service, deploy) ? forSharedState(next, checksRows) : next);
   if (problems.length === 0) {
     problems.push(...lengthProblems(old, next), ...rowProblems(old, next, facts));
   }
@@ -67,14 +65,14 @@ interface Candidate {
 }
 
 /** A validator may change its input, so it never gets the state that is in use. */
-function forSharedState({ service, state }: Candidate, checksRows: boolean): Candidate {
+export function forSharedState({ service, state }: Candidate, checksRows: boolean): Candidate {
   const { stateSchema, ...unchecked } = service;
   return checksRows && stateSchema
     ? { service, state: new TrackedState(state.raw) }
     : { service: unchecked as AnyService, state };
 }
 
-function releaseProblems(old: ServiceCore, { service: next, state }: Candidate): string[] {
+function codeProblems(old: ServiceCore, { service: next, state }: Candidate): string[] {
   const { version, migrate } = old.service;
   const step = Object.keys(migrate).find((from) => Number(from) >= next.version);
   const problems =
@@ -89,11 +87,24 @@ function releaseProblems(old: ServiceCore, { service: next, state }: Candidate):
           `it has version ${next.version}, and migrate[${step}] has converted the state since; deploy that code as version ` +
             `${version + 1}, with a migration that converts the state back. In production, \`aeron restore --before-migration\` returns to the earlier data, without the calls since`,
         ];
-  problems.push(...migrationProblems(next, old.state.raw, state.raw));
-  for (const effect of old.outbox.names().filter((each) => !Object.hasOwn(next.effects, each))) {
-    problems.push(`effects.${effect} was removed, but has pending effects; keep it until they have ended`);
-  }
-  return problems;
+  return [...problems, ...migrationProblems(next, old.state.raw, state.raw), ...effectProblems(old, next)];
+}
+
+export function effectProblems({ outbox }: ServiceCore, next: AnyService): string[] {
+  return outbox
+    .names()
+    .filter((effect) => !Object.hasOwn(next.effects, effect))
+    .map((effect) => `effects.${effect} was removed, but has pending effects; keep it until they have ended`);
+}
+
+/** The members of an earlier log format would run a row step twice on the same row. */
+export function formatFailure({ rules, service: old }: ServiceCore, next: AnyService): DeployFailure | undefined {
+  const hasRowStep = Object.entries(next.migrate).some(
+    ([from, step]) => Number(from) >= old.version && rowStepOf(step) !== undefined,
+  );
+  const message =
+    'it has a row step, and a member is stopped or runs an earlier aeron-ts. Start all members with this aeron-ts';
+  return hasRowStep && !rules.ownRows ? { code: 'UPGRADE_FAILED', message } : undefined;
 }
 
 export function switchFailure(error: unknown): DeployFailure {

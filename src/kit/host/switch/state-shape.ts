@@ -1,23 +1,15 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { ignoringRejections } from '../../../platform/guard/mod.ts';
-import type { AnyService, ValidationIssue, Validator } from '../../definition/mod.ts';
-import { areEqual, decode, encode, kindOf, propertyStep, valueStep } from '../../encoding/mod.ts';
+import type { AnyService, ValidationIssue } from '../../definition/mod.ts';
+import { areEqual, decode, encode, propertyStep, valueStep } from '../../encoding/mod.ts';
 import { storeOf } from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
+import { type Fields, isObject, type Shape, shapeOf, typeOf } from '../machine/shapes.ts';
 import { withRemedy } from '../machine/table-conversions.ts';
 
 const MAX_PROBLEMS = 10;
-const TYPES = {
-  object: 'an object',
-  array: 'an array',
-  map: 'a Map',
-  set: 'a Set',
-  date: 'a Date',
-  bytes: 'bytes',
-  table: 'a table',
-};
 
-type Fields = Readonly<Record<string, unknown>>;
+type Types = Extract<Shape, object>;
 
 /**
  * Returns the reasons why `next` cannot continue with the data of `old`, each with its path and a remedy. Empty if it can.
@@ -30,20 +22,30 @@ export function shapeProblems(
   state: unknown,
   pendingTimers: Iterable<string>,
 ): string[] {
-  const ofFields = fieldProblems(initialStateOf(old), initialStateOf(next), state);
+  return storedShapeProblems(old, shapeOf(initialStateOf(old)), next, state, pendingTimers, false);
+}
+
+/**
+ * Like `shapeProblems`, without the old code.
+ * @param mayBeSame whether the code may be unchanged. Calls do not run `stateSchema`, so only missing values count then.
+ */
+export function storedShapeProblems(
+  old: Pick<AnyService, 'version'>,
+  before: Shape,
+  next: AnyService,
+  state: unknown,
+  pendingTimers: Iterable<string>,
+  mayBeSame: boolean,
+): string[] {
+  const ofFields = fieldProblems(before, initialStateOf(next), state);
   const problems = [
     ...[...new Set(pendingTimers)]
       .filter((name) => !Object.hasOwn(next.timers, name))
       .sort()
       .map((name) => `timers${propertyStep(name)} was removed, but has pending timers; keep it until they have run`),
-    ...(ofFields.length > 0 ? withRemedy(old, next, ofFields) : declaredShapeProblems(old, next, state)),
+    ...withRemedy(old, next, ofFields.length > 0 ? ofFields : schemaProblems(next, state, mayBeSame)),
   ];
   return problems.length > MAX_PROBLEMS ? [...problems.slice(0, MAX_PROBLEMS), 'and more'] : problems;
-}
-
-/** Like `shapeProblems`, for `stateSchema` alone. */
-export function declaredShapeProblems(old: AnyService, next: AnyService, state: unknown): string[] {
-  return next.stateSchema ? withRemedy(old, next, schemaProblems(next, next.stateSchema, state)) : [];
 }
 
 /** Returns the fields that a migration has forgotten or misspelled. */
@@ -73,8 +75,9 @@ export function withoutUnusedFields(old: AnyService, next: AnyService, state: un
   if (!isObject(state) || !isObject(before) || !isObject(after)) {
     return state;
   }
+  const types = shapeOf(before) as Types;
   const entries = Object.entries(state).flatMap(([field, value]) => {
-    const isChanged = Object.hasOwn(before, field) && fieldProblem(field, before, after, value) !== undefined;
+    const isChanged = Object.hasOwn(before, field) && fieldProblem(field, types, after, value) !== undefined;
     if (!isChanged || !hasSameData(value, before[field])) {
       return [[field, value]];
     }
@@ -89,63 +92,69 @@ function hasSameData(a: unknown, b: unknown): boolean {
   return left || right ? left?.size === right?.size && left?.hash === right?.hash : areEqual(encode(a), encode(b));
 }
 
-function fieldProblems(before: unknown, after: unknown, state: unknown): string[] {
+function fieldProblems(before: Shape, after: unknown, state: unknown): string[] {
   const problems =
-    isObject(state) && isObject(before) && isObject(after)
+    isObject(state) && typeof before === 'object' && isObject(after)
       ? Object.entries(state).map(([field, value]) => fieldProblem(field, before, after, value))
-      : [typeProblem('state', before, after, state)];
+      : [typeProblem('state', typeof before === 'object' ? typeOf({}) : before, after, state)];
   return problems.filter((problem) => problem !== undefined);
 }
 
 /** A field that neither initial state has was added by a handler or a migration, and is not checked. */
-function fieldProblem(field: string, before: Fields, after: Fields, value: unknown): string | undefined {
+function fieldProblem(field: string, before: Types, after: Fields, value: unknown): string | undefined {
   if (Object.hasOwn(after, field)) {
-    return typeProblem(`state${propertyStep(field)}`, before[field], after[field], value);
+    const type = before.has(field) ? before.get(field) : typeOf(undefined);
+    return typeProblem(`state${propertyStep(field)}`, type, after[field], value);
   }
-  return Object.hasOwn(before, field)
+  return before.has(field)
     ? `state${propertyStep(field)} is stored, but the new code has removed or renamed it`
     : undefined;
 }
 
 /** If both initial values have the same type, a value of another type belongs to a union, such as `number | string`. */
-function typeProblem(path: string, before: unknown, after: unknown, value: unknown): string | undefined {
+function typeProblem(path: string, before: string | undefined, after: unknown, value: unknown): string | undefined {
   const [stored, expected] = [typeOf(value), typeOf(after)];
-  return after === null || after === undefined || expected === stored || expected === typeOf(before)
+  return after === null || after === undefined || expected === stored || expected === (before ?? expected)
     ? undefined
     : `${path} is ${stored}, but the new code expects ${expected}`;
 }
 
-function schemaProblems(service: AnyService, schema: Validator, state: unknown): string[] {
+function schemaProblems(service: AnyService, state: unknown, isMissingOnly: boolean): string[] {
+  const schema = service.stateSchema;
+  if (schema === undefined) {
+    return [];
+  }
   try {
     const validate = partOf(service, 'stateSchema', () => schema['~standard'].validate(state));
     const result = ignoringRejections(validate, undefined, undefined, undefined);
     if (result instanceof Promise) {
       result.catch(() => {});
-      return ['stateSchema threw an error or is asynchronous'];
+      return isMissingOnly ? [] : ['stateSchema threw an error or is asynchronous'];
     }
     if (result.issues !== undefined) {
       return Array.from(result.issues)
+        .filter((issue) => !isMissingOnly || keysOf(issue).reduce(childOf, state) === undefined)
         .slice(0, MAX_PROBLEMS + 1)
         .map((issue) => `${pathOf(issue, state)} does not match stateSchema: ${issue.message}`);
     }
-    const path = firstConverted(state, result.value);
+    const path = firstConverted(state, result.value, isMissingOnly);
     return path === undefined ? [] : [`state${path} matches stateSchema only through a default or a coercion`];
   } catch (error) {
-    return [`stateSchema threw an error: ${messageOf(error)}`];
+    return isMissingOnly ? [] : [`stateSchema threw an error: ${messageOf(error)}`];
   }
 }
 
 /** Handlers get the stored value and not the schema's output, so a default would hide a missing field. */
-function firstConverted(stored: unknown, output: unknown): string | undefined {
+function firstConverted(stored: unknown, output: unknown, isMissingOnly: boolean): string | undefined {
   if (typeOf(stored) !== typeOf(output)) {
-    return '';
+    return isMissingOnly && stored !== undefined ? undefined : '';
   }
   if (stored === output) {
     return undefined;
   }
   const isIndexed = output instanceof Map || Array.isArray(output);
   for (const [key, value] of isIndexed ? output.entries() : isObject(output) ? Object.entries(output) : []) {
-    const rest = firstConverted(childOf(stored, key), value);
+    const rest = firstConverted(childOf(stored, key), value, isMissingOnly);
     if (rest !== undefined) {
       return stepTo(stored, key) + rest;
     }
@@ -153,11 +162,14 @@ function firstConverted(stored: unknown, output: unknown): string | undefined {
   return undefined;
 }
 
-function pathOf({ path = [] }: ValidationIssue, state: unknown): string {
+function keysOf({ path = [] }: ValidationIssue): unknown[] {
+  return Array.from(path, (segment) => (typeof segment === 'object' ? segment.key : segment));
+}
+
+function pathOf(issue: ValidationIssue, state: unknown): string {
   let text = 'state';
   let parent = state;
-  for (const segment of path) {
-    const key = typeof segment === 'object' ? segment.key : segment;
+  for (const key of keysOf(issue)) {
     text += stepTo(parent, key);
     parent = childOf(parent, key);
   }
@@ -173,15 +185,4 @@ function stepTo(parent: unknown, key: unknown): string {
 
 function childOf(parent: unknown, key: unknown): unknown {
   return parent instanceof Map ? parent.get(key) : (parent as Fields | undefined)?.[String(key)];
-}
-
-function typeOf(value: unknown): string {
-  if (value === null || value === undefined) {
-    return String(value);
-  }
-  return typeof value === 'object' ? TYPES[kindOf(value)] : `a ${typeof value}`;
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeOf(value) === TYPES.object;
 }

@@ -1,22 +1,30 @@
 import { AeronError, AgentTerminationError, messageOf } from '../../../agrona/internal.ts';
 import { guarded, guardedPart, inTimeZone, type TimeZone, useTimeZone } from '../../../platform/guard/mod.ts';
 import { type AnyService, versionsOf } from '../../definition/mod.ts';
-import { FIRST_FORMAT, hashOf, isSupportedFormat, NEWEST_FORMAT } from '../../encoding/mod.ts';
+import {
+  FIRST_FORMAT,
+  hashOf,
+  isSupportedFormat,
+  type LogRules,
+  NEWEST_FORMAT,
+  NEWEST_LOG_RULES,
+} from '../../encoding/mod.ts';
 import { lengthOfTables, type Page, refuseDeclarations } from '../../table/mod.ts';
 import { fatal } from '../divergence/verifier.ts';
 import type { LogEntry } from '../machine/handler-context.ts';
 import { initialStateOf } from '../machine/handlers.ts';
 import { type Deploy, type DeployFailure, INTERRUPTED, nameOfRelease, type TablePlan } from '../machine/releases.ts';
 import { ServiceCore } from '../machine/service-core.ts';
-import { continueIn, decodeSnapshot, migratedCore, type SnapshotHeader } from '../machine/snapshot.ts';
+import { continueIn, decodeSnapshot, migratedCore, type Snapshot, type SnapshotHeader } from '../machine/snapshot.ts';
 import type { TableWork } from '../machine/table-changes.ts';
 import { Conversions } from './conversions.ts';
 import type { SwitchEvent } from './entries.ts';
-import { checkedStart, MigrationCheck } from './migration-check.ts';
+import { MigrationCheck } from './migration-check.ts';
 import { ReleaseCode, sharesState } from './release-code.ts';
 import { hasLargeTable, type WrittenRows } from './row-check.ts';
 import type { Work } from './row-pairs.ts';
-import { checkState, switchFailure } from './state-check.ts';
+import { beginStartCheck } from './start-check.ts';
+import { checkState, formatFailure, switchFailure } from './state-check.ts';
 import { TablePlanner } from './table-planner.ts';
 import { type Findings, type TrialProgress, TrialRun } from './trial-run.ts';
 import {
@@ -56,6 +64,8 @@ interface SwitchOptions {
   readonly appVersion?: number;
   /** Whether a program that lacks the next code stays with its own, instead of terminating. */
   readonly mayStay?: boolean;
+  /** Whether a definition that does not fit a snapshot is refused; by default, it is. */
+  readonly refusesStart?: boolean;
   readonly onCore?: (core: ServiceCore) => void;
   /** Lets the other components of the thread run. */
   readonly idle?: () => void;
@@ -153,30 +163,34 @@ export class Switch {
 
   /**
    * Loads a snapshot into its own version, or migrates it to the next one that the program has.
-   * @throws AeronError INVALID_SNAPSHOT, DATA_LOSS; as `ReleaseSource.load`
+   * @param isLive whether it is the present state of a member with the same code
+   * @throws AeronError INVALID_SNAPSHOT, STATE_MISMATCH, DATA_LOSS; as `ReleaseSource.load`
    */
   restore(
     header: SnapshotHeader,
     bytes: Uint8Array,
     onDecoded?: (hasRelease: boolean) => void,
-    pages?: readonly Page[],
+    pages: readonly Page[] = [],
+    isLive: boolean = false,
   ): void {
-    const service = versionsOf(this.#program).findLast(({ version }) => version >= header.serviceVersion);
-    const load = (): ServiceCore =>
-      decodeSnapshot(
-        service ?? this.#program,
-        header,
-        bytes,
-        this.#report,
-        (releases) => {
-          const hash = releases?.activations[0]?.hash;
-          onDecoded?.(hash !== undefined);
-          return hash === undefined ? undefined : this.code.load(hash, releases?.files.get(hash));
-        },
-        pages,
-      );
-    const isChecked = service !== undefined && service.version > header.serviceVersion && !this.#options.mayStay;
-    this.use(isChecked ? checkedStart(header, bytes, pages ?? [], load, this.#report) : load());
+    const program = this.#program;
+    const service = versionsOf(program).findLast(({ version }) => version >= header.serviceVersion) ?? program;
+    const { refusesStart = true, idle } = this.#options;
+    const start = { header, bytes, pages, service, isPrevious: service !== program, refuses: refusesStart, idle };
+    const check = isLive ? undefined : beginStartCheck(start);
+    const activeIn = (snapshot: Snapshot): AnyService | undefined => {
+      const { releases } = snapshot;
+      const hash = releases?.activations[0]?.hash;
+      onDecoded?.(hash !== undefined);
+      if (hash !== undefined) {
+        return this.code.load(hash, releases?.files.get(hash));
+      }
+      check?.onDefinition(snapshot);
+      return undefined;
+    };
+    const core = decodeSnapshot(service, header, bytes, this.#report, activeIn, pages, check);
+    check?.verify(core);
+    this.use(core);
     this.#phase = SERVING;
     this.#versionInLog = versionInLogOf(header.serviceVersion);
     this.isHashUnknown = header.serviceVersion !== this.core.service.version;
@@ -293,7 +307,8 @@ export class Switch {
     this.trial = undefined;
     return this.#announced(TRYING, deploy, () => {
       const planner = deploy && new TablePlanner(core, checked?.filled);
-      const next = this.#migrate(deploy, planner, TRIAL_LOAD_MS);
+      // The log adopts the newest format before the pause.
+      const next = this.#migrate(deploy, planner, NEWEST_LOG_RULES, TRIAL_LOAD_MS);
       const failure = checkState(core, next, deploy, true, { planner });
       if (failure === undefined) {
         const isShared = sharesState(core, next.service, deploy);
@@ -318,7 +333,8 @@ export class Switch {
   newConversions(deploy: Deploy, plan: TablePlan, isCompared: boolean): Conversions {
     const { code, core } = this;
     const next = code.load(deploy.hash, core.releases.bytesOf(deploy));
-    return guarded('migrate', () => new Conversions(core, next, deploy.hash, plan, isCompared))();
+    const rules = deploy.dryRun ? NEWEST_LOG_RULES : core.rules;
+    return guarded('migrate', () => new Conversions(core, next, deploy.hash, plan, isCompared, rules))();
   }
 
   /** Runs code of a release in this thread. Returns undefined if it was interrupted after the time limit. */
@@ -391,6 +407,7 @@ export class Switch {
     const isSmall = core.stateLength - lengthOfTables(core.state.tables) <= MAX_RECHECKED_LENGTH;
     try {
       return (
+        (deploy?.isFirst ? undefined : formatFailure(core, next.service)) ??
         checkState(core, next, deploy, isSmall, { written }) ??
         (yield* (this.migration ??= new MigrationCheck()).verdictInPause(
           core,
@@ -459,7 +476,7 @@ export class Switch {
       return { next: conversions };
     }
     const next = this.#announced(ACTIVATING, deploy, () => {
-      const migrated = this.#migrate(deploy, conversions ?? { filled: plan?.filled ?? [] });
+      const migrated = this.#migrate(deploy, conversions ?? { filled: plan?.filled ?? [] }, this.core.rules);
       if (!sharesState(this.core, migrated.service, deploy)) {
         migrated.state.hash = hashOf(migrated.state.raw, migrated.service.version);
       }
@@ -511,13 +528,20 @@ export class Switch {
   }
 
   /** Returns the next code with a migrated copy of the state. */
-  #migrate(deploy: Deploy | undefined, work: TableWork | undefined, loadTimeoutMs?: number): ServiceCore {
+  #migrate(
+    deploy: Deploy | undefined,
+    work: TableWork | undefined,
+    rules: LogRules,
+    loadTimeoutMs?: number,
+  ): ServiceCore {
     const { core, code, nextDefinition } = this;
     if (deploy === undefined && nextDefinition === undefined) {
       throw new Error(`this program has no version whose previous one is ${core.service.version}`);
     }
     return guardedPart('migrate', () =>
-      deploy ? code.migrate(core, deploy, work!, loadTimeoutMs) : migratedCore(core, nextDefinition!, this.#report),
+      deploy
+        ? code.migrate(core, deploy, work!, rules, loadTimeoutMs)
+        : migratedCore(core, nextDefinition!, this.#report, undefined, undefined, rules),
     )();
   }
 }

@@ -2,6 +2,7 @@ import type { AnyService } from '../../definition/mod.ts';
 import {
   acceptsSameRows,
   filledRow,
+  lacksIndexedField,
   needsConversion,
   type TableChange,
   TableConversion,
@@ -44,7 +45,7 @@ export function guessFilled({ service, state }: ServiceCore, next: AnyService): 
 
 /** In the trial of a deploy: finds out which tables get defaults, and which can be converted before the pause. */
 export class TablePlanner implements TableWork {
-  /** The trial itself fills nothing. */
+  /** The trial itself fills only what a new key or index of a small table needs. */
   readonly filled: readonly string[] = [];
   readonly #core: ServiceCore;
   /** The tables that no function of the state has changed. */
@@ -72,6 +73,14 @@ export class TablePlanner implements TableWork {
       return undefined;
     }
     this.#untouched.set(field, change);
+    // With a new key, no stand-in exists for the scan unless the table is converted early.
+    if (
+      this.#mayFill(field) &&
+      stored.indexFor(change.indexes[0]!) === undefined &&
+      lacksIndexedField(stored, change)
+    ) {
+      this.#lacking.add(field);
+    }
     return this.#isEarly(field)
       ? stored.copyAs(field, change.converters.length > 0 ? undefined : change.schema)
       : undefined;
