@@ -10,12 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ROOT, tool } from '../../scripts/run.ts';
 
 export const PACKAGE = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   readonly exports: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
   readonly bin: { readonly aeron: string };
+  readonly dependencies: Readonly<Record<string, string>>;
   readonly name: string;
   readonly version: string;
 };
@@ -26,7 +27,7 @@ export class PackedProject {
   /** Directory of the package in the project. */
   readonly folder = join(this.directory, 'node_modules', PACKAGE.name);
 
-  /** Creates what npm install creates from the tarball and its dependency. */
+  /** Creates what npm install creates from the tarball and its dependencies. */
   constructor() {
     const tarball = process.env['PACKED_TARBALL'] ?? join(this.directory, 'package.tgz');
     if (!existsSync(tarball)) {
@@ -37,8 +38,10 @@ export class PackedProject {
     }
     mkdirSync(this.folder, { recursive: true });
     execFileSync('tar', ['-xzf', tarball, '--strip-components=1', '-C', this.folder]);
-    for (const dependency of ['@koromix', '@types', 'undici-types']) {
-      symlinkSync(join(ROOT, 'node_modules', dependency), join(this.directory, 'node_modules', dependency));
+    for (const dependency of [...Object.keys(PACKAGE.dependencies), '@koromix', '@types', 'undici-types']) {
+      const link = join(this.directory, 'node_modules', dependency);
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(join(ROOT, 'node_modules', dependency), link);
     }
     writeFileSync(join(this.directory, 'package.json'), '{ "type": "module" }');
   }
