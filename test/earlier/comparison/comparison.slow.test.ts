@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { earlierRelease, skipWithoutHistory } from '../../../scripts/earlier-release.ts';
-import { ROOT } from '../../../scripts/run.ts';
 import { ACCEPTED, leavesReplaysAlone } from './accepted.ts';
 import { buffers } from './areas/buffers.ts';
 import { guard } from './areas/guard.ts';
@@ -39,7 +37,7 @@ function pathsOf({ host, schema }: Program, dice: Dice): Path[] {
 describe('Generated programs have the same results after an upgrade', { skip: skipWithoutHistory() }, () => {
   let versions: Version[];
   before(() => {
-    versions = [earlierRelease(), join(ROOT, 'build', 'dist')].map((dist) => new Version(dist!));
+    versions = [new Version(earlierRelease()!), new Version()];
   });
   after(() => Promise.all(versions.map((version) => version.close())));
 

@@ -29,7 +29,7 @@ export interface Answer {
 }
 
 const { project } = workerData as { project: string };
-/** Follows the exports of the package, as the programs do. Those of a mutant bypass the bundle. */
+/** Follows the exports of the package, as the programs do. */
 const { resolve } = createRequire(join(project, 'main.js'));
 const load = (entry: string) => import(pathToFileURL(resolve(`aeron-ts/${entry}`)).href);
 let fileCount = 0;
@@ -63,7 +63,7 @@ async function runModule(url: string): Promise<Answer> {
 
 async function runService(url: string, { program, data, isUpgrade, takesSnapshot = false }: Job): Promise<Answer> {
   const [{ ServiceReplay }, { SimulatedWorld }, { serviceModuleOf }] = await Promise.all(
-    ['cluster', 'platform/simulated', 'kit'].map(load),
+    [isUpgrade ? 'cluster/service' : 'cluster', 'simulation', 'kit'].map(load),
   );
   const { serviceModule, serviceArguments } = serviceModuleOf(url, 'compared');
   const results: unknown[] = [];

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -15,18 +15,24 @@ const bundles = new Map<string, Promise<string>>();
 /** A project that has one version of the package installed. */
 export class Version {
   readonly #project = mkdtempSync(join(tmpdir(), 'aeron-comparison-'));
-  readonly #dist: string;
+  /** The module with the generator of codecs. */
+  readonly #generator: string;
   readonly #worker: Worker;
 
-  constructor(dist: string) {
+  /** @param dist that of the previous release; by default, this is the current code */
+  constructor(dist?: string) {
     const project = this.#project;
     cpSync(join(ROOT, 'test/earlier/comparison/project'), project, { recursive: true });
     // Otherwise, a package.json of aeron-ts above the temporary folder would resolve its own name.
     writeFileSync(join(project, 'package.json'), '{}');
     cpSync(join(project, 'library.mjs'), join(project, 'node_modules/library/index.mjs'));
-    symlinkSync(join(dist, '..', '..'), join(project, 'node_modules/aeron-ts'));
+    if (dist === undefined) {
+      installModules(join(project, 'node_modules/aeron-ts'));
+    } else {
+      symlinkSync(join(dist, '..', '..'), join(project, 'node_modules/aeron-ts'));
+    }
     symlinkSync(join(ROOT, 'node_modules/zod'), join(project, 'node_modules/zod'));
-    this.#dist = dist;
+    this.#generator = dist === undefined ? join(ROOT, 'build/src/sbe/mod.js') : join(dist, 'sbe.js');
     this.#worker = new Worker(new URL('./version-worker.js', import.meta.url), { workerData: { project } });
   }
 
@@ -37,7 +43,7 @@ export class Version {
 
   /** Returns source code that declares `codecs`, or that throws what the generator has thrown. */
   async generate(schema: string): Promise<string> {
-    const { generateTypeScript, parseSchema } = await import(pathToFileURL(join(this.#dist, 'sbe.js')).href);
+    const { generateTypeScript, parseSchema } = await import(pathToFileURL(this.#generator).href);
     try {
       const files: Map<string, string> = generateTypeScript(parseSchema(schema), { importEnding: '.ts' });
       const key = [...files].join();
@@ -51,6 +57,23 @@ export class Version {
     await this.#worker.terminate();
     rmSync(this.#project, { recursive: true });
   }
+}
+
+/** Installs the current code without its bundle, which exports neither `ServiceReplay` nor the buffers of the driver. */
+function installModules(folder: string): void {
+  const manifest: { exports: Record<string, { types?: string }> } = JSON.parse(
+    readFileSync(join(ROOT, 'package.json'), 'utf8'),
+  );
+  const exports = {
+    ...Object.fromEntries(
+      Object.entries(manifest.exports).map(([entry, { types }]) => [entry, types?.replace('.d.ts', '.js')]),
+    ),
+    './agrona': './build/src/agrona/internal.js',
+    './cluster/service': './build/src/cluster/service/mod.js',
+  };
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ exports }));
+  symlinkSync(join(ROOT, 'build'), join(folder, 'build'));
 }
 
 async function bundle(files: ReadonlyMap<string, string>): Promise<string> {
