@@ -251,7 +251,7 @@ describe('A deploy that changes a table', () => {
         2: (old) => ({ ...old, total: old.orders.get(7).number }),
         3: { orders: ({ qty, ...row }) => ({ ...row, amount: qty }) },
         4: { orders: ({ note, ...row }) => ({ ...row, amount: BigInt(row.amount) }) },
-      }, drops: { 4: ['orders.note'] }`;
+      }, drops: { 2: ['total'], 4: ['orders.note'] }`;
       await change({ version: 5, options: "key: 'number', indexes: { byAmount: 'amount' }", parts: steps });
       assert.deepEqual(await run('orders.byAmount.get', 1n), { owner: 'user0', number: 0, amount: 1n });
       assert.equal(await run('total.valueOf'), 7);
