@@ -168,7 +168,7 @@
   <sbe:message name="UseFormat" id="11" sinceVersion="2"
                description="From the service of the leader: from here on, the entries of the log are applied by the rules of this format">
     <field name="format" id="1" type="int32"/>
-    <data name="payload" id="2" type="varDataEncoding" description="The time zone of the cluster, or from format 8 [zone, true] if the log keeps its strictness. Absent before format 6"/>
+    <data name="payload" id="2" type="varDataEncoding" description="The time zone of the cluster, or in formats 8 and 9 [zone, true] if the log keeps its strictness. Absent before format 6"/>
   </sbe:message>
 
   <sbe:message name="LimitGrowth" id="12" sinceVersion="2"

@@ -14,6 +14,7 @@ describe('the check for numbers of log formats', () => {
       'return knownFormat < NEWEST_FORMAT;',
       'return PREVIOUS_FORMAT === known;',
       'const READ_FORMAT = 5;',
+      'const FORMAT_OF_READS = 5;',
       'const SWITCH_FORMAT: LogFormat = 4;',
       'const last = NEWEST_FORMAT - 1;',
       'const known = digest.newestFormat() ?? 1;',

@@ -610,7 +610,7 @@ function noteNextCommand(call: Call | undefined, sequence: number): void {
   }
 }
 
-/** Whether a query may have seen a later command. A result without a stamp comes from a leader of an earlier release. */
+/** Whether a query may have seen a later command. A result without a stamp may have. */
 function isTooLate({ isQuery, nextCommand }: Call, outcome: Outcome): boolean {
   if (nextCommand === undefined) {
     return false;
@@ -643,7 +643,7 @@ export function settle(call: Omit<Call, 'bytes'>, [outcome, value]: Outcome, cal
   }
 }
 
-/** @param length the length of the result in bytes, if it was too long; not sent by older members */
+/** @param length the length of the result in bytes, if it was too long */
 function withoutResult(isQuery: boolean, length: unknown): CallError {
   const size = length === undefined ? '' : ` of ${length} bytes`;
   if (isQuery) {

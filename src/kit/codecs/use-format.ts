@@ -35,7 +35,7 @@ export class UseFormatEncoder {
     return this;
   }
 
-  /** The time zone of the cluster, or from format 8 [zone, true] if the log keeps its strictness. Absent before format 6 */
+  /** The time zone of the cluster, or in formats 8 and 9 [zone, true] if the log keeps its strictness. Absent before format 6 */
   putPayload(source: Uint8Array, sourceOffset = 0, length = source.length - sourceOffset): UseFormatEncoder {
     checkCount('length of payload', length, 1073741824);
     const start = this.limit;

@@ -18,8 +18,8 @@ export interface CallBatch<Call = unknown> {
 export const OutcomeCode = { RESULT: 0, REJECTION: 1, FAILURE: 2, UNKNOWN: 3 } as const;
 
 /**
- * The first element of a call with an idempotency key, in place of the name. In a log before format 3, and so for members of
- * earlier releases, such a call is malformed: they refuse it, whereas they would ignore a third element.
+ * The first element of a call with an idempotency key, in place of the name. Before the rule `idempotencyKeys`, such a
+ * call is malformed.
  */
 type KeyedName = readonly [name: string, idempotencyKey: string];
 

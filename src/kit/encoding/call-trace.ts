@@ -4,7 +4,7 @@
  *     client ── Calls [name, input, trace id + span id + flags] ──▶ leader
  *            ◀─ Results [code, value, { call, runMs, ... }] ───────
  *
- * Neither is part of the replicated state, so they need no log format. Earlier versions ignore both.
+ * Neither is part of the replicated state, so they need no log format.
  */
 import { withElement } from './watch-protocol.ts';
 

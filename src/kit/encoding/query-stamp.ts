@@ -5,7 +5,7 @@
  *     client ── Calls [name, input, true] ──────▶ leader
  *            ◀─ Results [code, value, stamp] ────
  *
- * Only the leader runs queries, so this needs no log format. Earlier releases ignore the request, and answer with a pair.
+ * Only the leader runs queries, so this needs no log format.
  */
 import { withElement } from './watch-protocol.ts';
 

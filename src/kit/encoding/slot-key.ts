@@ -3,7 +3,7 @@
  *
  *     aeron-slot:<random id of the slot>:<sequence>
  *
- * A key therefore tells the service that the client has finished with the earlier ones of its slot. From log format 5 on, the
+ * A key therefore tells the service that the client has finished with the earlier ones of its slot. By the rule `slotKeys`, the
  * service stores only the latest outcome of a slot, and refuses lower numbers. Before that, these are ordinary keys.
  *
  * With `aeron-ordered-slot`, failures are stored too, so that a resent call cannot succeed after the calls that followed it.

@@ -7,8 +7,8 @@ import { encode, encodeCall } from './encode.ts';
  * On whose behalf a call is made:
  *
  *     [name or KeyedName, input]          the program itself
- *     [name or KeyedName, input, null]    an anonymous visitor; earlier releases ignore the third element
- *     [[name, key, user], input]          a user; malformed before format 5, so that the user is never ignored
+ *     [name or KeyedName, input, null]    an anonymous visitor
+ *     [[name, key, user], input]          a user; malformed before the rule `users`, so that the user is never ignored
  */
 
 type Identified = { readonly id: string };
