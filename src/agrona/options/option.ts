@@ -40,8 +40,11 @@ export interface Option<Value = unknown, Given = unknown> {
   format(value: Value): string;
 }
 
-/** The default that applies with `timeouts` = local-network. */
-interface ForLocalNetwork<Value> {
+/**
+ * The default that applies with `timeouts` = local-network.
+ * @public for the declarations of option tables
+ */
+export interface ForLocalNetwork<Value> {
   readonly value: Value;
   readonly reason: string;
 }

@@ -166,7 +166,15 @@ describe('A query that is answered after later calls', () => {
       async send(bytes: Uint8Array) {
         const message = decodeMessage(sbeBuffer(bytes), 0, bytes.length);
         if (message?.kind === 'openClient') {
-          const facts = { service: 'counter', version: 1, commands: ['add'], queries: ['report'], stampsQueries: true };
+          const facts = {
+            service: 'counter',
+            version: 1,
+            commands: ['add'],
+            queries: ['report'],
+            stampsQueries: true,
+            acceptsReads: true,
+            maxMessageLength: Infinity,
+          } as const;
           caller.onOpened(message.correlationId, 7, facts);
         } else if (message?.kind === 'calls' && message.firstSequence === 1) {
           askedAtS.push(Math.floor(world.now / 1e9));
