@@ -71,7 +71,6 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'switch/row-check.ts': ['RowScan', 'rowProblems'],
   'switch/agreement.ts': ['Agreement'],
   'switch/migration-check.ts': ['migrationReportOf', 'MigrationCheck'],
-  'switch/start-check.ts': ['beginStartCheck'],
   'switch/trial.ts': ['Trial'],
   'switch/trial-run.ts': ['TrialRun'],
   'switch/table-planner.ts': ['TablePlanner'],
@@ -125,6 +124,7 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
 
 /** The methods, by file, that only a deploy or a switch to a second version calls. */
 const UNREACHABLE_METHODS: Readonly<Record<string, readonly string[]>> = {
+  'switch/start-check.ts': ['onDefinition', 'lacksDefaults', 'verify'],
   'switch/switch.ts': ['try', 'judge', 'newConversions', 'runWithin', '#prepare', '#finishConversions', '#announced'],
   'switch/coordinator.ts': ['apply', '#nextStep', '#try', '#decide'],
   'machine/releases.ts': ['#answer', '#refusalOf'],

@@ -85,6 +85,10 @@ const EDITS: Record<string, readonly [edit: object, message: RegExp]> = {
     { state: stateWith({ plans: plansOf(Plan.omit({ note: true }).extend({ memo: z.string().optional() })) }) },
     /state\.plans\.get\(1\) .* drops field 'note'/,
   ],
+  'renames a required column': [
+    { state: stateWith({ plans: plansOf(Plan.omit({ note: true }).extend({ memo: z.string() })) }) },
+    /state\.plans\.get\(1\) .* field 'memo'/,
+  ],
   'renames a field that stateSchema declares': [
     { stateSchema: z.object({ seats: z.map(z.string(), z.object({ cents: z.int() })) }) },
     /state\.seats.*cents does not match stateSchema/,
@@ -117,6 +121,39 @@ describe('Code that does not fit the stored data is refused', () => {
 });
 
 describe('Unchanged code starts', () => {
+  let isLater = false;
+  const schemas: Record<string, unknown> = {
+    'has a limit that moves': Plan.extend({ ends: z.date().refine(() => !isLater) }),
+    'removes a field that it requires': Plan.required().transform(({ note: _, ...row }) => row),
+    'coerces and transforms': Plan.extend({
+      id: z.coerce.number(),
+      note: z.string().transform((it) => it.toUpperCase()),
+    }),
+    'throws later': (row: Any) => (isLater ? assert.fail('too old') : row),
+    'changes its argument later': (row: Any) => Object.assign(row, isLater && { note: 'other' }),
+  };
+  for (const [title, schema] of Object.entries(schemas)) {
+    it(`with a schema that ${title}`, () => {
+      const program = define({ state: stateWith({ plans: plansOf(schema as z.ZodType) }) });
+      for (const isEarlierFormat of [false, true]) {
+        isLater = false;
+        const member = filled(program, isEarlierFormat);
+        isLater = true;
+        assert.equal(rowsOf(member).length, 3);
+        assert.deepEqual(host(program).startFrom(member).service.replicated, member.service.replicated);
+      }
+    });
+  }
+
+  it('if its handlers leave out a field of stateSchema', () => {
+    for (const fee of [z.int(), z.int().default(0)]) {
+      const program = define({
+        stateSchema: z.object({ seats: z.map(z.string(), z.object({ price: z.int(), fee })) }),
+      });
+      assert.deepEqual(stateOf(host(program).startFrom(filled(program))).seats, new Map([['A1', { price: 5 }]]));
+    }
+  });
+
   for (const isEarlierFormat of [false, true]) {
     it(`with a value of another type, or beyond stateSchema${isEarlierFormat ? ', in the previous format' : ''}`, () => {
       const program = define({ stateSchema: z.object({ tickets: z.int().min(0) }) });

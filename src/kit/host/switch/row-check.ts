@@ -57,6 +57,7 @@ export function rowProblems(old: ServiceCore, next: ServiceCore, { planner, writ
 
 /**
  * At a start: checks all rows of a table against its declared schema.
+ * @param mayBeSame whether the code may be unchanged, so that only a field that is dropped or missing counts
  * @returns the first row that only lacks a default, and the first one that does not fit, each as a problem
  */
 export function scanStoredRows(
@@ -64,6 +65,7 @@ export function scanStoredRows(
   next: AnyService,
   store: TableStore,
   schema: TableStore['schema'],
+  mayBeSame: boolean,
   idle: (() => void) | undefined,
 ): { readonly lack: string | undefined; readonly problem: string | undefined } {
   let lack: string | undefined;
@@ -72,11 +74,12 @@ export function scanStoredRows(
     for (const row of rowsIn(store, [page])) {
       const violation = violationOf(schema, row);
       const misfit = violation && violationOf(schema, row, filledRow);
-      if (misfit !== undefined) {
+      if (misfit === undefined) {
+        lack ??= violation && rowProblem(old, next, store, row, violation);
+      } else if (!mayBeSame || provesOtherSchema(schema, row, misfit)) {
         problem = rowProblem(old, next, store, row, misfit);
         return;
       }
-      lack ??= violation && rowProblem(old, next, store, row, violation);
     }
   });
   for (const page of isIdentity(schema) ? [] : pagesOf(store)) {
@@ -87,6 +90,19 @@ export function scanStoredRows(
     idle?.();
   }
   return { lack, problem };
+}
+
+/**
+ * A schema can refuse the values that it has stored, for example by a limit that it computes when it loads. But it neither drops
+ * nor misses a field of its own rows, unless it has removed that in a transform of the whole row.
+ */
+function provesOtherSchema(schema: TableStore['schema'], row: Row, violation: string): boolean {
+  const path = /^field '(.*?)': /.exec(violation)?.[1]?.split('.');
+  const isMissing = path !== undefined && path.reduce((value, name) => Object(value)[name], row) === undefined;
+  // The marks of Zod, Valibot and ArkType.
+  const { def, pipe, includesTransform } = Object(schema);
+  const isTransformed = def?.type === 'pipe' || Array.isArray(pipe) || includesTransform === true;
+  return violation.startsWith('its schema drops ') || (isMissing && !isTransformed);
 }
 
 function unconvertedIn(old: ServiceCore, next: ServiceCore): TableStore[] {

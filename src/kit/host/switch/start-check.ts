@@ -28,17 +28,13 @@ interface Start {
   readonly idle: (() => void) | undefined;
 }
 
-export function beginStartCheck(start: Start): StartCheck {
-  return new StartCheck(start);
-}
-
 /**
  * The checks of a deploy, for a definition that starts from a snapshot. No snapshot can tell whether the same code took it, so they
  * run at every start, and unchanged code has to pass them.
  *
  *     onDefinition ─▶ the steps of `migrate` ─▶ lacksDefaults, for each table ─▶ verify
  */
-class StartCheck implements TableWork {
+export class StartCheck implements TableWork {
   readonly filled: readonly string[] = [];
   readonly #start: Start;
   readonly #old: Earlier;
@@ -70,10 +66,11 @@ class StartCheck implements TableWork {
     if (this.#stored === undefined || (isPrevious && !checkedStarts)) {
       return false;
     }
-    const { lack, problem } = scanStoredRows(this.#old, service, stored, declared.schema, idle);
+    const isIndexed = declared.indexes.some((index) => stored.indexFor(index) === undefined);
+    const mayBeSame = !this.#isMigrated && !isIndexed;
+    const { lack, problem } = scanStoredRows(this.#old, service, stored, declared.schema, mayBeSame, idle);
     // In such a format, the other members may be running the same code with these rows as they are.
     const mayFill = this.#isMigrated || (checkedStarts && !isPrevious);
-    const isIndexed = declared.indexes.some((index) => stored.indexFor(index) === undefined);
     const refusal = problem ?? (mayFill || isIndexed || isPrevious ? undefined : lack);
     if (refusal !== undefined) {
       this.#rowProblems.push(refusal);

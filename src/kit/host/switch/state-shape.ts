@@ -1,6 +1,6 @@
 import { messageOf } from '../../../agrona/internal.ts';
 import { ignoringRejections } from '../../../platform/guard/mod.ts';
-import type { AnyService, ValidationIssue } from '../../definition/mod.ts';
+import type { AnyService, ValidationIssue, Validator } from '../../definition/mod.ts';
 import { areEqual, decode, encode, propertyStep, valueStep } from '../../encoding/mod.ts';
 import { storeOf } from '../../table/mod.ts';
 import { initialStateOf, partOf } from '../machine/handlers.ts';
@@ -27,7 +27,8 @@ export function shapeProblems(
 
 /**
  * Like `shapeProblems`, without the old code.
- * @param mayBeSame whether the code may be unchanged. Calls do not run `stateSchema`, so only missing values count then.
+ * @param mayBeSame whether the code may be unchanged. Calls do not run `stateSchema`, so only a rename counts then, and the
+ *   state must be a copy.
  */
 export function storedShapeProblems(
   old: Pick<AnyService, 'version'>,
@@ -43,7 +44,11 @@ export function storedShapeProblems(
       .filter((name) => !Object.hasOwn(next.timers, name))
       .sort()
       .map((name) => `timers${propertyStep(name)} was removed, but has pending timers; keep it until they have run`),
-    ...withRemedy(old, next, ofFields.length > 0 ? ofFields : schemaProblems(next, state, mayBeSame)),
+    ...withRemedy(
+      old,
+      next,
+      ofFields.length > 0 ? ofFields : (mayBeSame ? renameProblems : schemaProblems)(next, state),
+    ),
   ];
   return problems.length > MAX_PROBLEMS ? [...problems.slice(0, MAX_PROBLEMS), 'and more'] : problems;
 }
@@ -119,42 +124,81 @@ function typeProblem(path: string, before: string | undefined, after: unknown, v
     : `${path} is ${stored}, but the new code expects ${expected}`;
 }
 
-function schemaProblems(service: AnyService, state: unknown, isMissingOnly: boolean): string[] {
+function schemaProblems(service: AnyService, state: unknown): string[] {
   const schema = service.stateSchema;
   if (schema === undefined) {
     return [];
   }
   try {
-    const validate = partOf(service, 'stateSchema', () => schema['~standard'].validate(state));
-    const result = ignoringRejections(validate, undefined, undefined, undefined);
-    if (result instanceof Promise) {
-      result.catch(() => {});
-      return isMissingOnly ? [] : ['stateSchema threw an error or is asynchronous'];
+    const result = validated(service, schema, state);
+    if (result === undefined) {
+      return ['stateSchema threw an error or is asynchronous'];
     }
     if (result.issues !== undefined) {
       return Array.from(result.issues)
-        .filter((issue) => !isMissingOnly || keysOf(issue).reduce(childOf, state) === undefined)
         .slice(0, MAX_PROBLEMS + 1)
         .map((issue) => `${pathOf(issue, state)} does not match stateSchema: ${issue.message}`);
     }
-    const path = firstConverted(state, result.value, isMissingOnly);
+    const path = firstConverted(state, result.value);
     return path === undefined ? [] : [`state${path} matches stateSchema only through a default or a coercion`];
   } catch (error) {
-    return isMissingOnly ? [] : [`stateSchema threw an error: ${messageOf(error)}`];
+    return [`stateSchema threw an error: ${messageOf(error)}`];
   }
 }
 
+/** Returns undefined if the schema is asynchronous. */
+function validated(
+  service: AnyService,
+  schema: Validator,
+  state: unknown,
+): Awaited<ReturnType<Validator['~standard']['validate']>> | undefined {
+  const validate = partOf(service, 'stateSchema', () => schema['~standard'].validate(state));
+  const result = ignoringRejections(validate, undefined, undefined, undefined);
+  if (result instanceof Promise) {
+    result.catch(() => {});
+    return undefined;
+  }
+  return result;
+}
+
+/** Finds a nested object that lacks a field of `stateSchema`, and has one in which that accepts anything. It changes the state. */
+function renameProblems(service: AnyService, state: unknown): string[] {
+  const { stateSchema: schema } = service;
+  const issuesNow = (): ValidationIssue[] => {
+    try {
+      return Array.from((schema && validated(service, schema, state)?.issues) ?? []);
+    } catch {
+      return []; // That may be so with unchanged code too.
+    }
+  };
+  const valueAt = (keys: readonly unknown[]): unknown => keys.reduce(childOf, state);
+  const missing = issuesNow().find((issue) => keysOf(issue).length > 1 && valueAt(keysOf(issue)) === undefined);
+  const parent = missing && valueAt(keysOf(missing).slice(0, -1));
+  if (!isObject(parent)) {
+    return [];
+  }
+  Object.assign(parent, Object.fromEntries(Object.keys(parent).map((name) => [name, Symbol()])));
+  const refused = issuesNow()
+    .map(keysOf)
+    .filter((keys) => valueAt(keys.slice(0, -1)) === parent)
+    .map((keys) => keys.at(-1));
+  const unknown = refused.length > 0 && Object.keys(parent).find((name) => !refused.includes(name));
+  return unknown
+    ? [`${pathOf(missing!, state)} does not match stateSchema: it is missing, and '${unknown}' is stored instead`]
+    : [];
+}
+
 /** Handlers get the stored value and not the schema's output, so a default would hide a missing field. */
-function firstConverted(stored: unknown, output: unknown, isMissingOnly: boolean): string | undefined {
+function firstConverted(stored: unknown, output: unknown): string | undefined {
   if (typeOf(stored) !== typeOf(output)) {
-    return isMissingOnly && stored !== undefined ? undefined : '';
+    return '';
   }
   if (stored === output) {
     return undefined;
   }
   const isIndexed = output instanceof Map || Array.isArray(output);
   for (const [key, value] of isIndexed ? output.entries() : isObject(output) ? Object.entries(output) : []) {
-    const rest = firstConverted(childOf(stored, key), value, isMissingOnly);
+    const rest = firstConverted(childOf(stored, key), value);
     if (rest !== undefined) {
       return stepTo(stored, key) + rest;
     }

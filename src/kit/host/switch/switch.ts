@@ -23,7 +23,7 @@ import { MigrationCheck } from './migration-check.ts';
 import { ReleaseCode, sharesState } from './release-code.ts';
 import { hasLargeTable, type WrittenRows } from './row-check.ts';
 import type { Work } from './row-pairs.ts';
-import { beginStartCheck } from './start-check.ts';
+import { StartCheck } from './start-check.ts';
 import { checkState, formatFailure, switchFailure } from './state-check.ts';
 import { TablePlanner } from './table-planner.ts';
 import { type Findings, type TrialProgress, TrialRun } from './trial-run.ts';
@@ -177,7 +177,7 @@ export class Switch {
     const service = versionsOf(program).findLast(({ version }) => version >= header.serviceVersion) ?? program;
     const { refusesStart = true, idle } = this.#options;
     const start = { header, bytes, pages, service, isPrevious: service !== program, refuses: refusesStart, idle };
-    const check = isLive ? undefined : beginStartCheck(start);
+    const check = isLive ? undefined : new StartCheck(start);
     const activeIn = (snapshot: Snapshot): AnyService | undefined => {
       const { releases } = snapshot;
       const hash = releases?.activations[0]?.hash;
