@@ -65,7 +65,7 @@ describe('The aeron command line', () => {
     assert.deepEqual([status, stderr], [1, 'aeron: Node.js 24.24.1 is too old; install Node.js 26 or later\n']);
     // Such a version parses the first file, and would also parse its static imports.
     const { body } = parse(readFileSync(join(ROOT, 'build/dist/aeron.js'), 'utf8'), {
-      ecmaVersion: 2022,
+      ecmaVersion: 2023,
       sourceType: 'module',
     });
     assert(body.every(({ type }) => type !== 'ImportDeclaration'));

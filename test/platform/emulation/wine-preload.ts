@@ -16,7 +16,8 @@ const PATHS: ReadonlySet<string> = new Set(JSON.parse(readFileSync(join(__dirnam
 registerHooks({
   load(url, context, nextLoad) {
     const path = url.startsWith('file:') ? fileURLToPath(url).replaceAll('\\', '/') : '';
-    const relative = path.replace(/^Z:/i, '').replace(`${ROOT}/`, '');
+    // Wine shows a project's link to the checkout as a folder.
+    const relative = path.replace(`Z:${ROOT}/`, '').replace(/^.*\/node_modules\/aeron-ts\//, '');
     return PATHS.has(relative)
       ? { format: 'module', source: readFileSync(join(LOWERED, `${relative}.js`)), shortCircuit: true }
       : nextLoad(url, context);
