@@ -348,7 +348,7 @@ describe('a command line', () => {
     assert.equal(exits, 1);
   });
 
-  it('for flyweights creates their folder, and warns about a schema that is not in the encoding that it claims', async (context) => {
+  it('for flyweights creates their folder, and refuses a schema that is not in the encoding that it claims', async (context) => {
     const shell = new Shell(context);
     const latin1 = (declaration: string) =>
       shell.write('a.xml', Buffer.from(`${declaration}<!-- ä -->${schemaText('')}`, 'latin1'));
@@ -356,7 +356,7 @@ describe('a command line', () => {
     assert.deepEqual(await shell.lines('sbe ~/a.xml ~/b/c --ts-imports'), ['3 files written to ~/b/c']);
     assert.match(fs.readFileSync(`${shell.home}/b/c/mod.ts`, 'utf8'), /'\.\/types\.ts'/);
     latin1('');
-    assert.match((await shell.run('sbe ~/a.xml ~/b/c')).join(), /^0,.*WARNING: ~\/a\.xml is not in UTF-8/s);
+    assert.match((await shell.run('sbe ~/a.xml ~/b/c')).join(), /^1,.*cannot read ~\/a\.xml: it is not UTF-8 text/s);
     fs.truncateSync(`${shell.home}/a.xml`, 16 * 1024 * 1024 + 1);
     await shell.refuses('sbe ~/a.xml ~/b/c', /it has more than 16777216 bytes/);
   });

@@ -81,15 +81,17 @@ describe('The command line on Windows', () => {
     assert.equal(await errorsOf(test, 'recover', 'Old\\book-0\\', '--to', 'book-0', '--confirm', 'old\\book-0'), '');
   });
 
-  for (const encoding of ['utf8', 'utf16le'] as const) {
-    it(`reads the first variable of a file in ${encoding} with a byte order mark`, () => {
-      const backup = 's3://backups/bank';
-      write('credentials/env/local/backup.env', `\ufeffAWS_REGION=${encoding}\r\n`, encoding);
-      delete process.env['AWS_ACCESS_KEY_ID'];
+  it('reads the first variable after a byte order mark, and refuses the UTF-16 of PowerShell', () => {
+    const backup = 's3://backups/bank';
+    const load = (encoding: BufferEncoding) => {
+      write('credentials/env/local/backup.env', '\ufeffAWS_REGION=eu-west-1\r\n', encoding);
       loadStoreVariables(parseTarget(home, 'local', { members: ['a:9000'], backup }), backup);
-      assert.equal(process.env['AWS_REGION'], encoding);
-    });
-  }
+    };
+    delete process.env['AWS_ACCESS_KEY_ID'];
+    assert.throws(() => load('utf16le'), /backup\.env is not UTF-8 text/);
+    load('utf8');
+    assert.equal(process.env['AWS_REGION'], 'eu-west-1');
+  });
 
   it('keeps a secret that follows a byte order mark', async () => {
     const path = write('credentials/env/local/member.env', '\ufeffTOKEN=mine\r\n');
