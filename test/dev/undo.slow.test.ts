@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { ROOT } from '../../scripts/run.ts';
+import { devDataOf } from '../../src/dev/project.ts';
+import { withRules } from '../../src/kit/code/release/mod.ts';
 import { httpClient } from '../../src/kit/remote/mod.ts';
+import { buildRelease } from '../../src/operations/mod.ts';
 import { Child } from '../interop/child.ts';
 import { type Bank, bankSource } from '../kit/releases/bank-project.ts';
 import { ownPorts } from '../ports.ts';
@@ -78,4 +82,37 @@ describe('`aeron dev` with earlier data', () => {
     await undo();
     assert.deepEqual(await call('rows'), [5]);
   });
+});
+
+it('`aeron dev` keeps earlier release rules until the source changes, and then says so', async (test) => {
+  const source = (price: number) =>
+    bankSource(`state: () => ({}), commands: { offer: () => [${price}, new Date('2027-01-01T12:00').getUTCHours()] }`);
+  const project = new SourceProject({ 'src/bank.ts': source(1) });
+  const { bytes } = withRules((await buildRelease(project.pathOf('src/bank.ts'))).release, 1);
+  const dir = devDataOf(project.directory, 1);
+  mkdirSync(dir, { recursive: true });
+  for (const name of ['first.release', 'active.release']) {
+    writeFileSync(join(dir, name), bytes);
+  }
+  const words = [
+    join(ROOT, 'build/dist/aeron.js'),
+    'dev',
+    '--port',
+    `${ownPorts()}`,
+    '--listen',
+    '0',
+    '--console',
+    '0',
+  ];
+  const dev = new Child('aeron dev', process.execPath, words, { TZ: 'Asia/Tokyo' }, project.directory);
+  test.after(async () => {
+    await dev.kill('SIGTERM');
+    project[Symbol.dispose]();
+  });
+  const client = httpClient<Bank>(/http:\S+/.exec(await dev.line(/Gateway/))![0]);
+  assert.deepEqual(await client['offer']!(), [1, 3]);
+  project.write('src/bank.ts', source(2));
+  await dev.line(/Deployed/);
+  assert.deepEqual(await client['offer']!(), [2, 12]);
+  assert.equal(dev.output.match(/changes the rules: local time is UTC|Deployed/g)!.length, 2, dev.output);
 });

@@ -13,6 +13,7 @@ import { SimulatedCluster, SimulatedMediaDriver, SimulatedWorld } from '../../..
 import { IDLE_NS } from '../../idle-time.ts';
 import { load } from '../../sbe/load.ts';
 import { schemaText } from '../../sbe/refused-schemas.ts';
+import { SimulatedStandby } from '../../simulation/suites/standby/simulated-standby.ts';
 
 const SCHEMA = schemaText(
   '<type name="Note" primitiveType="char" length="8" presence="optional"/>',
@@ -92,6 +93,15 @@ class TestCluster {
     const copy = new LogCopy(platform, directory, { clusteredService }, rethrowingErrorHandler, from);
     copy.follow(this.cluster.members[0]!.commitPosition!);
     copy.close();
+    return this.balances.pop()!;
+  }
+
+  /** Returns the balance of a standby of the only member, after it has run for a while. */
+  async followWith(standby: SimulatedStandby): Promise<number> {
+    this.#code = { ...this.#code, codec: await load(SCHEMA, 'messages') };
+    standby.start(['10.0.0.1'], [this.#newService(1, false)]);
+    await this.world.settleUntil(() => false, 2 * SECOND_NS);
+    standby.kill();
     return this.balances.pop()!;
   }
 
@@ -239,6 +249,19 @@ describe('the SBE rules of a cluster', () => {
     await site.start();
     await site.depositRound();
     assert.deepEqual(site.balances, Array(3).fill(1 + 1 + 11));
+  });
+
+  it('stop a standby that does not know them, which follows their end once the members run this version', async () => {
+    const site = await storedBy('0.4');
+    const standby = new SimulatedStandby(site.world);
+    await site.start('0.4', false);
+    assert.equal(await site.followWith(standby), 1);
+    assert.match(standby.errors.join(), /this standby stops at log position.*Start it again when the members/);
+    await site.stop();
+    site.upgrade();
+    await site.start();
+    await site.depositRound();
+    assert.deepEqual([await site.followWith(standby), site.balances], [122, [122]]);
   });
 
   it('are guessed for a new message, which must not stop a cluster, until the guess proves wrong', async () => {

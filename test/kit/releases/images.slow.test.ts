@@ -22,7 +22,7 @@ describe('An image with the same program', () => {
         assert.deepEqual(await history(), [image.hash]);
         assert.equal(services[0]!.core.releases.table.installed, image.hash, 'a downgrade finds its image installed');
 
-        await deploy(fix);
+        const deployed = await deploy(fix);
         await ship(rebuilt);
         assert.equal((await client.pay()).fee, 2);
         assert.match(warnings.join(), /has the same code as the last image, so release \w+ keeps running/);
@@ -31,7 +31,7 @@ describe('An image with the same program', () => {
         await rollback();
         await ship(fix);
         await ship(rebuiltFix);
-        assert.deepEqual(await history(), [image.hash, fix.hash, image.hash]);
+        assert.deepEqual(await history(), [image.hash, deployed.hash, image.hash]);
         assert.doesNotMatch(site.reports.join(), /UPGRADE_FAILED|refused/);
       });
     });
