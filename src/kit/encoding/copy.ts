@@ -1,6 +1,6 @@
 import { setProperty } from './keys.ts';
 import { checkBigint, checkDepth, elementAt, kindOf, misplacedTable, notPlain, propertiesOf } from './kinds.ts';
-import { keyStep, propertyStep, valueStep, within } from './not-plain.ts';
+import { keyStep, NotPlain, propertyStep, valueStep, within } from './not-plain.ts';
 
 /**
  * Creates an empty object of the same kind, for `fillCopy`.
@@ -66,6 +66,13 @@ export function checkPrimitive(value: unknown): void {
     checkBigint(value);
   } else if (typeof value === 'function' || typeof value === 'symbol') {
     throw notPlain(value);
+  }
+}
+
+/** @throws NotPlain if the buffer of a byte array was transferred or resized after the array had this length */
+export function checkByteLength(bytes: Uint8Array, length: number): void {
+  if (bytes.length !== length || (length === 0 && (bytes.buffer as ArrayBuffer).detached)) {
+    throw new NotPlain('is a byte array whose buffer was transferred or resized; assign a new array to it afterwards');
   }
 }
 

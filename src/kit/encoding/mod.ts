@@ -33,7 +33,7 @@ export {
 } from './call-trace.ts';
 export { clientNameIn, MAX_CLIENT_NAME_LENGTH, withClientName } from './client-name.ts';
 export { Collisions } from './collisions.ts';
-export { checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
+export { checkByteLength, checkPrimitive, emptyCopy, fillCopy } from './copy.ts';
 export { checkEncoded, decode, decodeFields } from './decode.ts';
 export { decodeList, decodeOutcomesAsJson } from './decode-list.ts';
 export {

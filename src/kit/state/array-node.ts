@@ -2,8 +2,8 @@ import { AeronError } from '../../platform/mod.ts';
 import { arrayIndexIn } from '../encoding/mod.ts';
 import { type ArraySource, READING, startOf } from './array-reading.ts';
 import { ALL } from './reads.ts';
-import { NODE, TrackedNode } from './transaction.ts';
-import { arrayTarget, CALL, REFUSED, TARGET, type Target } from './view-target.ts';
+import { TrackedNode } from './transaction.ts';
+import { arrayTarget, CALL, NODE, REFUSED, TARGET, type Target } from './view-target.ts';
 
 type ArrayTarget = Target<unknown[]>;
 
@@ -246,13 +246,21 @@ export class ArrayNode extends TrackedNode implements ProxyHandler<ArrayTarget>,
   private replace(start: number, count: number, values: readonly unknown[]): unknown[] {
     this.transaction.checkWritable(this, start);
     const stored = values.map((value, index) => this.transaction.toStored(value, this, start + index));
-    const removed = this.source.splice(start, count, ...stored);
+    const removed = this.source.slice(start, start + Math.max(0, Math.trunc(count)));
+    const place: Splice = { start, inserted: stored };
+    const { lastNote } = this.transaction;
+    try {
+      this.transaction.note(this, place, removed, removed.length);
+      this.source.splice(start, count, ...stored);
+    } catch (error) {
+      // The stack is exhausted. Unlike other notes, this one cannot be undone unless it has happened.
+      this.transaction.lastNote = lastNote;
+      throw error;
+    }
     // Holes are skipped: what was there has been released.
     removed.forEach((element) => {
       this.transaction.release(element);
     });
-    const place: Splice = { start, inserted: stored };
-    this.transaction.note(this, place, removed, removed.length);
     return removed;
   }
 

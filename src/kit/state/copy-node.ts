@@ -1,3 +1,4 @@
+import { checkByteLength, explained } from '../encoding/mod.ts';
 import { TrackedNode, type Transaction } from './transaction.ts';
 
 /**
@@ -30,6 +31,21 @@ export class CopyNode extends TrackedNode {
 
   override isOnlyRead(): boolean {
     return !this.isChangedInPlace();
+  }
+
+  override prepareFinish(isRemoved: boolean): void {
+    const { source, view } = this;
+    if (isRemoved) {
+      this.view = source;
+    } else if (source instanceof Uint8Array) {
+      try {
+        checkByteLength(view as Uint8Array, source.length);
+      } catch (error) {
+        throw explained(error, this.path());
+      }
+    } else if (this.isChangedInPlace()) {
+      this.view = new Date((view as Date).getTime()); // The handler may have replaced the method.
+    }
   }
 
   override finish(): unknown {

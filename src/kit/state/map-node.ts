@@ -1,6 +1,6 @@
 import { KIND, valueStep } from '../encoding/mod.ts';
 import { CollectionNode, EmptyMap, NoCollection, standsFor } from './collection-node.ts';
-import { NODE } from './transaction.ts';
+import { NODE } from './view-target.ts';
 
 export class MapNode extends CollectionNode {
   view: object = this.newView();

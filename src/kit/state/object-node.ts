@@ -3,8 +3,7 @@ import { arrayIndexIn, fillCopy, PROPERTIES, propertyStep, setProperty } from '.
 import { storeOf } from '../table/mod.ts';
 import { type Entries, EntriesNode } from './entries-node.ts';
 import { KEYS } from './reads.ts';
-import { NODE } from './transaction.ts';
-import { CALL, objectTarget, REFUSED, TARGET, type Target } from './view-target.ts';
+import { CALL, NODE, objectTarget, REFUSED, TARGET, type Target } from './view-target.ts';
 
 type Plain = Record<string, unknown>;
 

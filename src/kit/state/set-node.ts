@@ -1,7 +1,7 @@
 import { elementStep, KIND } from '../encoding/mod.ts';
 import { CollectionNode, EmptySet, NoCollection, standsFor } from './collection-node.ts';
 import type { Entries } from './entries-node.ts';
-import { NODE } from './transaction.ts';
+import { NODE } from './view-target.ts';
 
 export class SetNode extends CollectionNode {
   view: object = this.newView();

@@ -1,6 +1,16 @@
 import { AeronError } from '../../platform/mod.ts';
 import { type FormatRule, type LogRules, TABLE, valueStep } from '../encoding/mod.ts';
-import { type Change, type Span, type TableAccess, TableStore, TableView, type Version } from '../table/mod.ts';
+import {
+  type Change,
+  type Key,
+  type Row,
+  type Span,
+  type TableAccess,
+  TableStore,
+  TableView,
+  type Version,
+} from '../table/mod.ts';
+import { RowCopies } from './row-copies.ts';
 import { TrackedNode } from './transaction.ts';
 
 /** The estimated heap that the notes of rows may take in one call, in bytes. Digests depend on it. */
@@ -114,6 +124,19 @@ class CallAccess implements TableAccess {
 
   onRead(span: Span, readsRows: boolean): void {
     this.node.transaction.reads?.addSpan(span, readsRows);
+  }
+
+  onCopy(key: Key, row: Row, isRead: boolean): void {
+    const { store, transaction } = this.node;
+    // A query stores nothing, so it can change a copy only for its result.
+    if (transaction.isWritable && !transaction.isPeeking && transaction.rules.checkedRowCopies) {
+      transaction.rowCopies ??= new RowCopies();
+      transaction.rowCopies.add(store, key, row, isRead);
+    }
+  }
+
+  onWrite(change: Change, given: unknown, isWhole: boolean): void {
+    this.node.transaction.rowCopies?.onWrite(this.node.store, change, given, isWhole);
   }
 
   apply(change: Change): void {

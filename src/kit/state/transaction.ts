@@ -1,5 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import {
+  checkByteLength,
   checkPrimitive,
   emptyCopy,
   explained,
@@ -13,6 +14,9 @@ import {
 import type { Change, TableStore } from '../table/mod.ts';
 import { KeptNodes } from './kept-nodes.ts';
 import type { Reads } from './reads.ts';
+import type { RowCopies } from './row-copies.ts';
+import { SinglePlaces } from './single-places.ts';
+import { NODE } from './view-target.ts';
 
 /**
  * The nesting depth at which the state begins, because a snapshot contains it within other data, and the total depth is limited.
@@ -99,6 +103,12 @@ export abstract class TrackedNode {
    * @throws AeronError NOT_PLAIN_DATA
    */
   check(): void {}
+  /**
+   * Does all that could make `finish` fail, after the last code of the handler has run.
+   * @param isRemoved whether the call has taken the object out of its place
+   * @throws AeronError NOT_PLAIN_DATA
+   */
+  prepareFinish(_isRemoved: boolean): void {}
   /** Whether a handler has changed the view itself, which is not noted. */
   isChangedInPlace(): boolean {
     return false;
@@ -147,9 +157,6 @@ const MAX_WITHOUT_KEEPING = 8;
  */
 const MAX_WITH_NEW_VIEWS = 100;
 
-/** The key under which a view returns its node, also after the call. */
-export const NODE = Symbol('node');
-
 /**
  * A change of a stored object, in the undo log. It is a class because the notes of a bulk load survive a garbage collection, after
  * which V8 would allocate all objects of the same literal in the old generation.
@@ -173,14 +180,16 @@ export class Note {
 }
 
 /** An object that a handler has added to the state. It is a class for the same reason as `Note`. */
-class Written {
+export class Written {
+  readonly stored: object;
   readonly given: object;
   readonly node: TrackedNode;
   readonly key: unknown;
   /** Whether it has been replaced by something else. */
   isGone: boolean = false;
 
-  constructor(given: object, node: TrackedNode, key: unknown) {
+  constructor(stored: object, given: object, node: TrackedNode, key: unknown) {
+    this.stored = stored;
     this.given = given;
     this.node = node;
     this.key = key;
@@ -242,6 +251,8 @@ export class Transaction {
   unappliedWrites: number = 0;
   /** The estimated heap for the notes of rows, in bytes. */
   notedRowsLength: number = 0;
+  /** The parts of rows that a command has got, and that cannot be frozen. */
+  rowCopies: RowCopies | undefined;
   /** In bytes. `heapLength` differs between members, so only queries depend on it. */
   readonly tableLimits: { maxStateLength: number; heapLength: number } = {
     maxStateLength: Infinity,
@@ -326,7 +337,7 @@ export class Transaction {
       }
       const stored = emptyCopy(value);
       this.written ??= new Map();
-      this.written.set(stored, new Written(value, node, key));
+      this.written.set(stored, new Written(stored, value, node, key));
       return stored;
     } catch (error) {
       throw explained(error, node.path() + node.step(key));
@@ -475,7 +486,7 @@ export class Transaction {
    * @param hash the hash of all earlier changes
    * @param isHashed false if nobody reads the hash
    * @returns the estimated growth of the state in bytes, and the hash including all changed paths and their new values
-   * @throws AeronError NOT_PLAIN_DATA, STATE_TOO_LARGE if it has grown by more than `room`. Call `rollback` after an error.
+   * @throws AeronError NOT_PLAIN_DATA, READ_ONLY_STATE, STATE_TOO_LARGE if it has grown by more than `room`. Call `rollback` after an error.
    */
   commit(room: number, hash: number, isHashed: boolean): { readonly growth: number; readonly hash: number } {
     if (this.unappliedWrites > 0) {
@@ -486,6 +497,16 @@ export class Transaction {
     }
     if (this.written !== undefined) {
       this.fillWritten(this.written);
+      if (this.rules.singlePlaces) {
+        this.isWritable = false; // Getters in the written objects run again, and nothing would fill what they write.
+        new SinglePlaces(this.released).check(this.written.values());
+      }
+    }
+    this.rowCopies?.check();
+    if (this.unfinished !== undefined && this.rules.wholeCommits) {
+      for (const node of this.unfinished) {
+        node.prepareFinish(this.isRemoved(node));
+      }
     }
     if (this.released !== undefined && this.rules.exactGrowth) {
       this.growth -= this.lengthOf(this.released);
@@ -495,6 +516,7 @@ export class Transaction {
       throw stateTooLarge(growth);
     }
     this.listener?.onCommit(this);
+    // From here on, changes have no undo, so nothing may throw.
     let written = 0;
     for (const node of this.unfinished ?? []) {
       if (!node.isOnlyRead() || !this.rules.unhashedReads) {
@@ -535,6 +557,7 @@ export class Transaction {
     this.growth = 0;
     this.unappliedWrites = 0;
     this.notedRowsLength = 0;
+    this.rowCopies = undefined;
     this.kept.limit();
     forgetStoredRows();
   }
@@ -593,15 +616,21 @@ export class Transaction {
       length += roughLength(stored);
     }
     for (const node of this.unfinished ?? []) {
-      let each: TrackedNode | undefined = node;
-      while (each !== undefined && !released.has(each.source)) {
-        each = each.parent;
-      }
-      if (each !== undefined) {
+      if (this.isRemoved(node)) {
         length -= node.deferredLength();
       }
     }
     return length;
+  }
+
+  /** Whether the call has removed an object from its place, or one that contains it. */
+  private isRemoved(node: TrackedNode): boolean {
+    const { released } = this;
+    let each: TrackedNode | undefined = released && node;
+    while (each !== undefined && !released!.has(each.source)) {
+      each = each.parent;
+    }
+    return each !== undefined;
   }
 
   /**
@@ -638,6 +667,9 @@ export class Transaction {
         continue;
       }
       try {
+        if (stored instanceof Uint8Array && this.rules.wholeCommits) {
+          checkByteLength(given as Uint8Array, stored.length);
+        }
         fillCopy(stored, given, node.depth + 1, take);
         this.growth += roughLength(stored);
       } catch (error) {

@@ -1,7 +1,7 @@
 import { kindOf, setProperty, TABLE } from '../encoding/mod.ts';
 import type { TableView } from '../table/mod.ts';
-import { NODE, type Transaction } from './transaction.ts';
-import { TARGET, type Target } from './view-target.ts';
+import type { Transaction } from './transaction.ts';
+import { NODE, TARGET, type Target } from './view-target.ts';
 
 /** The number of views that are shown, besides the root: the last ones that the handler has read. */
 const MAX_VIEWS = 40;

@@ -3,6 +3,9 @@ const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 /** The key under which a target has the number of the call that created its view. */
 export const CALL = Symbol('call');
 
+/** The key under which a view returns its node, also after the call. */
+export const NODE = Symbol('node');
+
 /** The key under which a view returns its target. */
 export const TARGET = Symbol('target');
 

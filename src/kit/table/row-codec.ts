@@ -33,6 +33,11 @@ const WRAPPER: Shape = ['row'];
 export class RowCodec {
   /** Grows at the end. A rollback shortens it again. */
   readonly shapes: Shape[];
+  /**
+   * Whether any row so far had a date, Map, Set or byte array, whose content cannot be frozen. It differs between members, so it may
+   * only save the search for them.
+   */
+  hasUnfrozenParts: boolean = false;
   /** By the number of a shape. One whose names are not that shape any more is replaced. */
   private readonly layouts: Layout[] = [];
 
@@ -74,7 +79,7 @@ export class RowCodec {
     const values = Object.values(row);
     return layout === before?.layout
       ? this.encodeChanged(before, values)
-      : withCopies(layout, values, encodeFields(number, values, shape, 'row'));
+      : this.withCopies(layout, values, encodeFields(number, values, shape, 'row'));
   }
 
   /**
@@ -83,7 +88,7 @@ export class RowCodec {
    */
   encodeChanged(before: EncodedFields, values: readonly unknown[]): EncodedFields {
     const { layout } = before;
-    return withCopies(layout, values, encodeChangedFields(before, values, layout.names, 'row'));
+    return this.withCopies(layout, values, encodeChangedFields(before, values, layout.names, 'row'));
   }
 
   hasNames({ bytes }: EncodedFields): boolean {
@@ -98,7 +103,7 @@ export class RowCodec {
     const known = bytes[start] === MAX_SHAPES ? undefined : this.layoutOf(bytes[start]!);
     if (known !== undefined) {
       // The result of `read` is a literal, which a long scan must avoid.
-      return Object.freeze(known.make(decodeFields(bytes, start + 1, end, known.names, freeze)));
+      return Object.freeze(known.make(decodeFields(bytes, start + 1, end, known.names, this.freeze)));
     }
     const { layout, values } = this.read(bytes, start, end);
     return Object.freeze(layout.make(values));
@@ -113,15 +118,43 @@ export class RowCodec {
   /** @throws AeronError MALFORMED_DATA */
   read(bytes: Uint8Array, start: number, end: number): Fields {
     if (bytes[start] === MAX_SHAPES) {
-      const row = decodeFields(bytes, start + 1, end, WRAPPER, freeze)[0] as Row;
+      const row = decodeFields(bytes, start + 1, end, WRAPPER, this.freeze)[0] as Row;
       return { layout: new Layout(Object.keys(row)), values: Object.values(row) };
     }
     const layout = this.layoutOf(bytes[start]!);
     if (layout === undefined) {
       throw new AeronError('MALFORMED_DATA', `a row has shape ${bytes[start]} of ${this.shapes.length}`);
     }
-    return { layout, values: decodeFields(bytes, start + 1, end, layout.names, freeze) };
+    return { layout, values: decodeFields(bytes, start + 1, end, layout.names, this.freeze) };
   }
+
+  /** The handler keeps its objects, so the row needs copies. */
+  private withCopies(layout: Layout, values: readonly unknown[], bytes: Uint8Array): EncodedFields {
+    const copies = hasObjects(values)
+      ? decodeFields(bytes, 1, bytes.length, layout.names, this.freeze, values)
+      : values;
+    return { layout, values: copies, bytes };
+  }
+
+  private readonly freeze = (value: unknown): void => {
+    if (!isObject(value)) {
+      return;
+    }
+    if (Array.isArray(value)) {
+      value.forEach(this.freeze);
+    } else if (Object.getPrototypeOf(value) === Object.prototype) {
+      for (const key in value) {
+        if (isOwn(value, key)) {
+          this.freeze((value as Row)[key]);
+        }
+      }
+    } else {
+      this.hasUnfrozenParts = true;
+    }
+    if (!ArrayBuffer.isView(value)) {
+      Object.freeze(value);
+    }
+  };
 
   private layoutOf(number: number): Layout | undefined {
     const shape = this.shapes[number];
@@ -130,12 +163,6 @@ export class RowCodec {
     }
     return shape && this.layouts[number];
   }
-}
-
-/** The handler keeps its objects, so the row needs copies. */
-function withCopies(layout: Layout, values: readonly unknown[], bytes: Uint8Array): EncodedFields {
-  const copies = hasObjects(values) ? decodeFields(bytes, 1, bytes.length, layout.names, freeze, values) : values;
-  return { layout, values: copies, bytes };
 }
 
 function isSameShape(shape: Shape, other: Shape): boolean {
@@ -157,21 +184,4 @@ export function hasObjects(values: readonly unknown[]): boolean {
     }
   }
   return false;
-}
-
-/** Dates, bytes, Maps and Sets cannot be frozen. */
-function freeze(value: unknown): void {
-  if (!isObject(value) || ArrayBuffer.isView(value)) {
-    return;
-  }
-  if (Array.isArray(value)) {
-    value.forEach(freeze);
-  } else {
-    for (const key in value) {
-      if (isOwn(value, key)) {
-        freeze((value as Row)[key]);
-      }
-    }
-  }
-  Object.freeze(value);
 }

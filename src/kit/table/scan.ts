@@ -24,6 +24,16 @@ export interface TableAccess extends RangeReader {
   /** @param rule one that the log format must have */
   checkWritable(rule?: FormatRule): void;
   apply(change: Change): void;
+  /**
+   * Sees each row that the caller gets, if it may have parts that cannot be frozen.
+   * @param isRead false for the result of a write
+   */
+  onCopy?(key: Key, row: Row, isRead: boolean): void;
+  /**
+   * Sees what the caller has passed for a row of such a table, after `apply`.
+   * @param isWhole whether it replaces the whole row
+   */
+  onWrite?(change: Change, given: unknown, isWhole: boolean): void;
 }
 
 /*
@@ -106,6 +116,9 @@ export class Scan extends ViewIterator<Row> {
         isSent && isUnread ? store.codec.storedRow(undefined, page.bytes, page.valueStart(slot)) : undefined;
       const row = (unread as Row | undefined) ?? store.rowAt(store.primary, place);
       rows.push(row);
+      if (store.codec.hasUnfrozenParts && this.access.isReadOnly === false) {
+        this.access.onCopy?.(page.keyAt(slot), row, true);
+      }
       stored?.push(unread ?? store.codec.storedRow(row, page.bytes, page.valueStart(slot)));
     }
     if (stored !== undefined) {

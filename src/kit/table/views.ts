@@ -1,6 +1,6 @@
 import { AeronError } from '../../platform/mod.ts';
 import { areEqual, isOwn, setProperty, show, TABLE } from '../encoding/mod.ts';
-import type { Version } from './change.ts';
+import type { Change, Version } from './change.ts';
 import { checkReadable } from './declarations.ts';
 import { END } from './keys.ts';
 import type { Key } from './page.ts';
@@ -103,7 +103,9 @@ export class TableView extends IndexView {
   }
 
   override get(key: unknown): Row | undefined {
-    return this.#store.getBeforeWrite(this.#read(key, true));
+    const encoded = this.#read(key, true);
+    const row = this.#store.getBeforeWrite(encoded);
+    return row && this.#copy(encoded, row, true);
   }
 
   has(key: unknown): boolean {
@@ -112,16 +114,12 @@ export class TableView extends IndexView {
 
   insert(row: unknown): Row {
     this.#access.checkWritable();
-    const change = this.#store.prepare(undefined, row, this.#access.rules);
-    this.#access.apply(change);
-    return Object.freeze(change.after!.row);
+    return this.#write(this.#store.prepare(undefined, row, this.#access.rules), row, true);
   }
 
   upsert(row: unknown): Row {
     this.#access.checkWritable('tableAdditions');
-    const change = this.#store.prepare(undefined, row, this.#access.rules, true);
-    this.#access.apply(change);
-    return Object.freeze(change.after!.row);
+    return this.#write(this.#store.prepare(undefined, row, this.#access.rules, true), row, true);
   }
 
   update(key: unknown, changes: unknown): Row {
@@ -129,7 +127,7 @@ export class TableView extends IndexView {
     const replaces = typeof changes === 'function';
     this.#access.checkWritable(replaces ? 'tableRemovals' : undefined);
     const shown = replaces ? this.#existing(key) : undefined;
-    const given: unknown = replaces ? changes(Object.freeze(shown!.row)) : changes;
+    const given: unknown = replaces ? changes(this.#copy(shown!.keys[0]!, Object.freeze(shown!.row), true)) : changes;
     if (!isRow(given)) {
       throw invalidRow(
         store.title,
@@ -144,8 +142,7 @@ export class TableView extends IndexView {
     }
     const edit = replaces ? undefined : store.prepareEdit(before, names, values, this.#access.rules);
     if (edit !== undefined) {
-      this.#access.apply(edit);
-      return Object.freeze(edit.after!.row);
+      return this.#write(edit, given, false);
     }
     const merged = replaces ? {} : before.layout.make(before.values);
     for (let i = 0; i < names.length; i++) {
@@ -161,8 +158,7 @@ export class TableView extends IndexView {
         throw invalidRow(store.title, `its schema has no field '${names[i]}'`);
       }
     }
-    this.#access.apply(change);
-    return Object.freeze(row);
+    return this.#write(change, given, replaces);
   }
 
   delete(key: unknown): boolean {
@@ -190,6 +186,22 @@ export class TableView extends IndexView {
 
   [Symbol.for('nodejs.util.inspect.custom')](): unknown {
     return { size: this.size, firstRows: this.range({ limit: 10 }) };
+  }
+
+  #write(change: Change, given: unknown, isWhole: boolean): Row {
+    const { keys, row } = change.after!;
+    this.#access.apply(change);
+    if (this.#store.codec.hasUnfrozenParts) {
+      this.#access.onWrite?.(change, given, isWhole);
+    }
+    return this.#copy(keys[0]!, Object.freeze(row), false);
+  }
+
+  #copy(key: Key, row: Row, isRead: boolean): Row {
+    if (this.#store.codec.hasUnfrozenParts) {
+      this.#access.onCopy?.(key, row, isRead);
+    }
+    return row;
   }
 
   #existing(key: unknown): Version {
