@@ -11,10 +11,9 @@
  * Handlers access the state through views, one for each object: proxies for plain objects and arrays, and replacements
  * for Maps and Sets. Views behave like the objects themselves, with these differences:
  *
- * - **At the end of a call, everything it has written is copied as plain data.** An object that was stored in two
- *   places becomes two objects, and later changes to the original do not affect the state. The state cannot contain
- *   functions, class instances, circular references, sparse arrays or symbol keys; writing or committing them throws
- *   NOT_PLAIN_DATA with the path.
+ * - **At the end of a call, everything it has written is copied as plain data.** Later changes to the original do not
+ *   affect the state. The state cannot contain functions, class instances, circular references, an object in two places,
+ *   sparse arrays or symbol keys; writing or committing them throws NOT_PLAIN_DATA with the path.
  * - **Views end with the call.** Using a view later throws STALE_STATE. Only a pass over more than a hundred objects
  *   can get views of earlier calls again, for objects that have not changed, and a query frozen copies.
  * - `structuredClone` refuses views. `{ ...view }`, `[...view]` and `new Map(view)` copy them.
@@ -26,6 +25,7 @@
  * |---|---|
  * | `tracked-state.ts` | the public class |
  * | `transaction.ts` | transactions, with their undo log |
+ * | `single-places.ts`, `row-copies.ts` | a commit's checks for objects in two places, and for changes to rows that were not written |
  * | `call-notes.ts` | what a call has changed, for `kit/history` |
  * | `reads.ts`, `read-index.ts` | what live queries have read, and which of them a commit affects |
  * | `kept-nodes.ts` | a cache of views for later calls |

@@ -53,7 +53,7 @@ class Part {
  * dates, Maps, Sets and byte arrays, so those are compared when the call ends. A change is not lost if
  *
  * - the handler then passes the changed object to a write of the same table;
- * - it then writes that field of the row, and has read no other copy from which the new value may come;
+ * - it then writes that field of the row, and has no other copy from which the new value may come;
  * - the row has the changed content, or is deleted.
  *
  * A call may scan more rows than the heap can hold. So parts are kept for two generations, and then only if they have changed.
@@ -122,13 +122,11 @@ export class RowCopies {
       return;
     }
     byField.delete(place);
-    let reads: Set<unknown> | undefined;
+    const latest = parts.at(-1)!.outer;
+    const hasOtherRead = parts.some(({ isRead, outer }) => isRead && outer !== latest);
     for (const part of parts) {
-      if (part.isChanged) {
-        reads ??= new Set(parts.filter(({ isRead }) => isRead).map(({ outer }) => outer));
-        if (reads.size === (part.isRead ? 1 : 0) || part.isStoredIn(stored)) {
-          part.mark = markOf(part.value);
-        }
+      if ((part.outer === latest && !hasOtherRead) || (part.isChanged && part.isStoredIn(stored))) {
+        part.mark = markOf(part.value);
       }
     }
   }

@@ -8,6 +8,7 @@ import _ from 'lodash';
 import { decode, encode } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 import { plainValue } from '../encoding/plain-values.ts';
+import { hasSharedObject } from './plain-state.ts';
 
 /** `STATE_PROGRAMS=100000 node --test build/test/kit/state/handlers.property.test.js` tries more. */
 const PROGRAMS = Number(process.env['STATE_PROGRAMS'] ?? 1000);
@@ -334,6 +335,10 @@ describe('a handler on a tracked state', () => {
             if (typeof committed !== 'number') {
               tracked.rollback();
               assert.deepEqual(encode(tracked.raw), before, 'after a rollback');
+            }
+            if (committed === 'NOT_PLAIN_DATA' && hasSharedObject(plain)) {
+              plain = decode(before) as object;
+              continue;
             }
             // A state that is put into itself doubles each time.
             if (committed === 'NOT_PLAIN_DATA' || (after as Uint8Array).length > 5000) {

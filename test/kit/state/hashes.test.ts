@@ -125,23 +125,36 @@ function hashesIn<S>(format: 1 | 2, initial: () => S, handlers: ReadonlyArray<(s
   return hashOf(seen, 0) >>> 0;
 }
 
+/** Some of the actions leave an object in two places. */
+function outcomeOf(tracked: TrackedState<unknown>): unknown {
+  try {
+    return [tracked.commit(), tracked.hash];
+  } catch (error) {
+    tracked.rollback();
+    assert.match(String(error), /are the same object/);
+    return String(error);
+  }
+}
+
 describe('the hash of the changes of a handler', () => {
   it('is the same as in earlier releases, whose members compare it with ours', () => {
     assert.deepEqual([hashesIn(1, initial, HANDLERS), hashesIn(2, initial, HANDLERS)], [123_792_639, 1_112_893_762]);
     assert.deepEqual([hashesIn(1, variety, ACTIONS), hashesIn(2, variety, ACTIONS)], [525_271_827, 2_662_953_999]);
   });
 
-  it('does not depend on what calls have read, or what was rolled back', () => {
-    const [plain, disturbed] = [new TrackedState(variety()), new TrackedState(variety())];
-    for (const [index, act] of ACTIONS.entries()) {
-      ACTIONS[(index + 5) % ACTIONS.length]!(disturbed.writable);
-      disturbed.rollback();
-      inspect(disturbed.readable, { depth: 9 });
-      disturbed.rollback();
-      for (const { writable } of [plain, disturbed]) {
-        act(writable);
+  for (const format of [9, 10] as const) {
+    it(`does not depend on what calls have read, or what was rolled back, in log format ${format}`, () => {
+      const [plain, disturbed] = [new TrackedState(variety(), format), new TrackedState(variety(), format)];
+      for (const [index, act] of ACTIONS.entries()) {
+        ACTIONS[(index + 5) % ACTIONS.length]!(disturbed.writable);
+        disturbed.rollback();
+        inspect(disturbed.readable, { depth: 9 });
+        disturbed.rollback();
+        for (const { writable } of [plain, disturbed]) {
+          act(writable);
+        }
+        assert.deepEqual(outcomeOf(disturbed), outcomeOf(plain), `${act}`);
       }
-      assert.deepEqual([disturbed.commit(), disturbed.hash], [plain.commit(), plain.hash], `${act}`);
-    }
-  });
+    });
+  }
 });

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { decode, encode, roughLength } from '../../../src/kit/encoding/mod.ts';
+import { decode, encode, type LogFormat, NEWEST_FORMAT, roughLength } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 import { plainValue } from '../encoding/plain-values.ts';
+import { hasSharedObject } from './plain-state.ts';
 
 /** One step of a program. It looks only at what it is given, so it does the same with a state and with a copy of it. */
 interface Step {
@@ -175,9 +176,10 @@ describe('random programs on a tracked state', () => {
       fc.property(
         fc.record({ root: fc.constant(null), map: plainValue, list: fc.array(plainValue) }),
         fc.array(fc.array(step, { maxLength: 12 }), { maxLength: 4 }),
-        (initial, transactions) => {
+        fc.constantFrom<LogFormat>(9, NEWEST_FORMAT),
+        (initial, transactions, format) => {
           let plain: unknown = decode(encode(initial));
-          const tracked = new TrackedState<unknown>(initial);
+          const tracked = new TrackedState<unknown>(initial, format);
           let length = roughLength(tracked.raw);
           for (const program of transactions) {
             const before = encode(tracked.raw);
@@ -190,7 +192,8 @@ describe('random programs on a tracked state', () => {
             const committed = outcome(() => tracked.commit());
             if (committed === 'NOT_PLAIN_DATA') {
               // What was written contains itself. The state refuses it even if it was removed afterwards.
-              removed += typeof expected === 'string' ? 0 : 1;
+              const isShared = tracked.rules.singlePlaces && hasSharedObject(plain);
+              removed += typeof expected === 'string' || isShared ? 0 : 1;
               refused++;
               tracked.rollback();
               assert.deepEqual(encode(tracked.raw), before, 'after a refused commit');
@@ -199,7 +202,8 @@ describe('random programs on a tracked state', () => {
             length += committed as number;
             assert.equal(length, roughLength(tracked.raw), 'length');
             assert.deepEqual(encode(tracked.raw), expected, 'after a commit');
-            // What was at two places in the plain data is two objects from now on, as in the state.
+            assert.ok(!(tracked.rules.singlePlaces && hasSharedObject(plain)), 'an object is in two places');
+            // A value that was at two places in the plain data is two objects from now on, as in the state.
             plain = decode(expected as Uint8Array);
           }
         },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect, types } from 'node:util';
-import { encode, roughLength, rulesOfFormat } from '../../../src/kit/encoding/mod.ts';
+import { encode, type LogFormat, roughLength, rulesOfFormat } from '../../../src/kit/encoding/mod.ts';
 import { TrackedState } from '../../../src/kit/state/mod.ts';
 
 interface Account {
@@ -10,18 +10,21 @@ interface Account {
   tags?: string[];
 }
 
-const bank = () =>
-  new TrackedState({
-    accounts: new Map<string, Account>([
-      ['ada', { owner: 'Ada', balance: 5n }],
-      ['bob', { owner: 'Bob', balance: 7n, tags: ['new'] }],
-    ]),
-    open: new Set(['ada', 'bob']),
-    log: [1, 2, 3] as unknown[],
-    since: new Date(0),
-    key: Uint8Array.of(1, 2),
-    names: { a: 1, b: 2, c: 3 } as Record<string, unknown>,
-  });
+const bank = (format?: LogFormat) =>
+  new TrackedState(
+    {
+      accounts: new Map<string, Account>([
+        ['ada', { owner: 'Ada', balance: 5n }],
+        ['bob', { owner: 'Bob', balance: 7n, tags: ['new'] }],
+      ]),
+      open: new Set(['ada', 'bob']),
+      log: [1, 2, 3] as unknown[],
+      since: new Date(0),
+      key: Uint8Array.of(1, 2),
+      names: { a: 1, b: 2, c: 3 } as Record<string, unknown>,
+    },
+    format,
+  );
 
 type Bank = ReturnType<typeof bank>['raw'];
 
@@ -92,6 +95,7 @@ describe('TrackedState', () => {
       assert.deepEqual([state.log.indexOf(written), state.log.includes(ada)], [3, true]);
       ada.balance = 8n;
       assert.equal((state.log[4] as Account).balance, 8n);
+      state.log.length = 3;
     });
   });
 
@@ -196,8 +200,8 @@ describe('TrackedState', () => {
     assert.equal(sum(), 190);
   });
 
-  it('copies an object that is in two places when the call has ended', () => {
-    const tracked = bank();
+  it('copies an object that is in two places when a call of log format 9 has ended', () => {
+    const tracked = bank(9);
     const shared = { owner: 'Cyd', balance: 1n };
     tracked.writable.accounts.set('cyd', shared).set('dan', shared);
     tracked.writable.names['ada'] = tracked.writable.accounts.get('ada');
@@ -434,7 +438,7 @@ describe('TrackedState', () => {
   });
 
   it('returns by how much the state has grown when a list with the same object twice is reordered', () => {
-    const tracked = new TrackedState({ list: [{ value: 1 }, { value: 2 }] });
+    const tracked = new TrackedState({ list: [{ value: 1 }, { value: 2 }] }, 9);
     const before = roughLength(tracked.raw);
     const { list } = tracked.writable;
     list.push(list[0]!);

@@ -187,8 +187,8 @@ describe('the views of a state', () => {
     assert.deepEqual(tracked.notesAbout([])?.copies.get(tracked.raw), Uint8Array.of(1));
   });
 
-  it('copy a removed object from which a part was moved elsewhere', () => {
-    const tracked = new TrackedState({ list: [{ inner: {} }] as Array<{ inner?: object }> });
+  it('copy a removed object from which a part was moved elsewhere, in log format 9', () => {
+    const tracked = new TrackedState({ list: [{ inner: {} }] as Array<{ inner?: object }> }, 9);
     const [old] = tracked.writable.list;
     tracked.writable.list = [old!.inner!, old!];
     tracked.commit();
@@ -263,11 +263,14 @@ describe('the views of a state', () => {
     assert.deepEqual([frozenAtEnd(), frozenAtEnd()][1], [true, false]);
   });
 
-  it('move what remains of a filtered array, and copy what would be in two places or was changed', () => {
-    const tracked = new TrackedState({
-      list: [{ tags: ['a', null], inner: { n: 1 } }, { n: 2 }, { at: { date: new Date(0) } }, { n: 4 }] as object[],
-      other: [{ n: 5 }] as object[],
-    });
+  it('move what remains of a filtered array, and copy what would be in two places or was changed, in log format 9', () => {
+    const tracked = new TrackedState(
+      {
+        list: [{ tags: ['a', null], inner: { n: 1 } }, { n: 2 }, { at: { date: new Date(0) } }, { n: 4 }] as object[],
+        other: [{ n: 5 }] as object[],
+      },
+      9,
+    );
     const before = [...tracked.raw.list, ...tracked.raw.other];
     const state = tracked.writable;
     Object.assign(state.list[1]!, { n: 3 });
