@@ -693,7 +693,7 @@ export const ERROR_CODES = {
     'The message has the line, and what to use instead. `unguarded` is for code that does not change the state, such as logging.',
   ],
   NOT_PLAIN_DATA: [
-    'A service or a client of it has used a value that cannot be stored or sent: a function, a class instance, a circular reference.',
+    'A service or a client of it has used a value that cannot be stored or sent: a function, a class instance, a circular reference, or an object in two places of the state.',
     'Use plain objects, arrays, Maps, Sets, dates, bytes and primitive values. The message names the path to the value.',
   ],
   NOT_SUPPORTED: ['The operation does not exist for this kind of stream.', 'The message says what it is for.'],
@@ -775,8 +775,8 @@ export const ERROR_CODES = {
     'Check it for an endless loop, or request less data. See [the limits](../build/slow-handlers.md#queries-that-never-return).',
   ],
   READ_ONLY_STATE: [
-    'A query of a service has tried to change the state. Queries run on one member only, so nothing was changed.',
-    'Make it a command, or let the query change a copy. The message names the place.',
+    'A query has tried to change the state, or a command has changed a part of a row without writing it. Nothing was changed.',
+    'Make the query a command, pass the part to `update`, or change a copy. The message names the place.',
   ],
   RECORDING_MISMATCH: [
     'The recording log of a member has its terms in another recording of the archive.',
