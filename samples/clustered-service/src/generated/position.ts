@@ -1,6 +1,6 @@
 // Generated from its schema by `aeron sbe`; changes belong there.
 import { checkCount, getBytes, getText, putBytes, putFixedText, type SbeBuffer } from 'aeron-ts/sbe';
-import * as T from './types.ts';
+import * as T from './types.js';
 
 export class PositionEncoder {
   static readonly BLOCK_LENGTH = 24;
