@@ -157,14 +157,15 @@ describe('The changes of a call', () => {
     type State = ReturnType<typeof initial>;
     const item = (s: State, n: number) =>
       [s.map.get(`k${n % 3}`), s.list[n % 4], s.record[n % 2 ? 'a' : 1]][n % 3] ?? { n, list: [] };
+    const copyOf = ({ n, list }: State['list'][number]) => ({ n, list: [...list] });
     const steps: Array<(s: State, n: number) => unknown> = [
       (s, n) => item(s, n).n++,
       (s, n) => item(s, n).list.push(n),
       (s, n) => item(s, n).list.shift(),
-      (s, n) => s.map.set(`k${n % 4}`, item(s, n)),
+      (s, n) => s.map.set(`k${n % 4}`, copyOf(item(s, n))),
       (s, n) => s.map.delete(`k${n % 3}`),
       (s, n) => s.list.splice(n % 4, n % 2, { n, list: [] }),
-      (s, n) => s.list.push(item(s, n)),
+      (s, n) => s.list.push(copyOf(item(s, n))),
       (s) => s.list.pop(),
       (s) => s.list.reverse(),
       (s) => s.list.sort((a, b) => b.n - a.n),
