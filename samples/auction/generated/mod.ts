@@ -1,4 +1,4 @@
 // Generated from its schema by `aeron sbe`; changes belong there.
-export * from './types.js';
-export * from './bid.js';
-export * from './status.js';
+export * from './types.ts';
+export * from './bid.ts';
+export * from './status.ts';

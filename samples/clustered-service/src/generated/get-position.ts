@@ -1,6 +1,6 @@
 // Generated from its schema by `aeron sbe`; changes belong there.
 import { checkCount, getBytes, getText, putBytes, putFixedText, type SbeBuffer } from 'aeron-ts/sbe';
-import * as T from './types.js';
+import * as T from './types.ts';
 
 export class GetPositionEncoder {
   static readonly BLOCK_LENGTH = 16;

@@ -1,7 +1,7 @@
 // Generated from its schema by `aeron sbe`; changes belong there.
 import { type MessageCodec, messageCodec } from 'aeron-ts/sbe';
 
-export * from './types.js';
+export * from './types.ts';
 
 /** The messages as plain values. A field is `_Absent` when it is newer than the schema of the sender. */
 export interface Messages<_Absent = undefined> {

@@ -1,9 +1,9 @@
 // Generated from its schema by `aeron sbe`; changes belong there.
-export * from './types.js';
-export * from './trade.js';
-export * from './get-position.js';
-export * from './position.js';
-export * from './rejected.js';
-export * from './leader-version.js';
-export * from './saved-position.js';
-export * from './saved-client.js';
+export * from './types.ts';
+export * from './trade.ts';
+export * from './get-position.ts';
+export * from './position.ts';
+export * from './rejected.ts';
+export * from './leader-version.ts';
+export * from './saved-position.ts';
+export * from './saved-client.ts';

@@ -1,6 +1,6 @@
 // Generated from its schema by `aeron sbe`; changes belong there.
 import { checkCount, getBytes, putBytes, type SbeBuffer } from 'aeron-ts/sbe';
-import * as T from './types.js';
+import * as T from './types.ts';
 
 /** The last trade of a client. */
 export class SavedClientEncoder {
