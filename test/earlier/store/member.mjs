@@ -24,7 +24,6 @@ const journal = defineService({
 });
 
 const node = process.env.DRIVER_DIR && { driver: { aeronDirectoryName: process.env.DRIVER_DIR } };
-const stop = process.env.NO_SNAPSHOT_ON_STOP && { snapshotOnStop: false };
-const served = await serve(journal, { member: Number(member), members: members.split(','), dir, node, ...stop });
+const served = await serve(journal, { member: Number(member), members: members.split(','), dir, node });
 console.log(`started with ${served.aeronDirectoryName}`);
 await served.closed;
