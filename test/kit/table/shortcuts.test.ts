@@ -155,6 +155,7 @@ describe('A table with a Zod schema', () => {
           const results = [
             ...inserted.map((row) => attempt(() => live.insert(row))),
             ...changes.map((change, i) => attempt(() => live.update(i % live.size, change))),
+            ...live.range().map((row) => attempt(() => live.update(row.id, { ...row }))),
           ];
           state.commit();
           const { hash, length } = state.tables.get('rows')!;
