@@ -14,4 +14,14 @@ export function leavesReplaysAlone({ was, now }: Difference): boolean {
 }
 
 /** The only differences that may exist. Each entry must match within the default seeds. */
-export const ACCEPTED: readonly Accepted[] = [];
+export const ACCEPTED: readonly Accepted[] = [
+  {
+    area: 'state',
+    as: 'a corrected wrong result',
+    reason: 'A call that leaves an object in two places fails. Before, the object became two.',
+    matches: ({ step, was, now }) =>
+      was.verdict === 'returns' &&
+      now.verdict.includes('(NOT_PLAIN_DATA)') &&
+      /#new|s\.object\.b = a|copyWithin/.test(step.name),
+  },
+];
