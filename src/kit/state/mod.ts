@@ -38,5 +38,6 @@
 export { type CallNotes, NO_VALUE, type Places } from './call-notes.ts';
 export { ReadIndex } from './read-index.ts';
 export { Fields, Reads } from './reads.ts';
+export { refuseSharedObjects } from './single-places.ts';
 export { maxWrittenRows } from './table-node.ts';
 export { TrackedState } from './tracked-state.ts';

@@ -3,6 +3,9 @@ import { elementStep, isOwn, kindOf, propertyStep, valueStep } from '../encoding
 import type { TrackedNode, Written } from './transaction.ts';
 import { NODE } from './view-target.ts';
 
+/** A write of a call, or a whole state. */
+type Write = Written | { readonly given: unknown; readonly isGone: false; readonly node: undefined };
+
 const COPIES: Readonly<Record<string, string>> = {
   object: '{ ...object }',
   array: '[...array]',
@@ -23,9 +26,9 @@ const COPIES: Readonly<Record<string, string>> = {
 export class SinglePlaces {
   private readonly released: ReadonlySet<object> | undefined;
   /** The write that contains each object or view. */
-  private readonly places: Map<object, Written> = new Map();
+  private readonly places: Map<object, Write> = new Map();
   /** The same for the content of frozen objects, which may repeat with them. */
-  private placesInValues: Map<object, Written> | undefined;
+  private placesInValues: Map<object, Write> | undefined;
   private moved: TrackedNode[] | undefined;
 
   /** @param released the stored objects that the call has removed from their places */
@@ -37,7 +40,7 @@ export class SinglePlaces {
    * @param writes whose values are known to be plain data
    * @throws AeronError NOT_PLAIN_DATA
    */
-  check(writes: Iterable<Written>): void {
+  check(writes: Iterable<Write>): void {
     // A write into a removed object counts once another write has given that object a new place.
     let waiting = this.visitAll(writes);
     for (let count = Infinity; waiting !== undefined && waiting.length < count; waiting = this.visitAll(waiting)) {
@@ -51,13 +54,13 @@ export class SinglePlaces {
   }
 
   /** Returns the writes that are not in the state, as far as is known. */
-  private visitAll(writes: Iterable<Written>): Written[] | undefined {
-    let waiting: Written[] | undefined;
+  private visitAll(writes: Iterable<Write>): Write[] | undefined {
+    let waiting: Write[] | undefined;
     for (const write of writes) {
       if (write.isGone) {
         continue;
       }
-      if (this.released === undefined || this.isInState(write.node)) {
+      if (this.released === undefined || write.node === undefined || this.isInState(write.node)) {
         this.visit(write.given, write, false);
       } else {
         waiting ??= [];
@@ -67,12 +70,12 @@ export class SinglePlaces {
     return waiting;
   }
 
-  private visit(value: unknown, write: Written, isInValue: boolean): void {
+  private visit(value: unknown, write: Write, isInValue: boolean): void {
     if (typeof value !== 'object' || value === null) {
       return;
     }
     const kind = kindOf(value);
-    if (kind === 'date' || kind === 'bytes') {
+    if (kind === 'date' || kind === 'bytes' || kind === 'table') {
       return;
     }
     const node = nodeOfView(value);
@@ -106,7 +109,7 @@ export class SinglePlaces {
     }
   }
 
-  private place(value: object, write: Written, isInValue: boolean): void {
+  private place(value: object, write: Write, isInValue: boolean): void {
     const other = this.places.get(value) ?? (isInValue ? undefined : this.placesInValues?.get(value));
     if (other !== undefined) {
       const [first, second] = [...new Set([other, write])].flatMap((each) => this.pathsOf(value, each));
@@ -139,8 +142,24 @@ export class SinglePlaces {
     return path + node.step(Array.isArray(source) ? source.indexOf(stored) : key);
   }
 
-  private pathsOf(value: object, { given, node, key, stored }: Written): string[] {
-    return [...pathsIn(given, value, this.pathBelow(node, key, stored)).take(2)];
+  private pathsOf(value: object, write: Write): string[] {
+    const path = write.node === undefined ? 'state' : this.pathBelow(write.node, write.key, write.stored);
+    return [...pathsIn(write.given, value, path).take(2)];
+  }
+}
+
+/**
+ * Checks the result of a migration as the writes of a call are checked. It runs before the state is copied, and needs less memory.
+ * @throws AeronError NOT_PLAIN_DATA
+ */
+export function refuseSharedObjects(state: unknown): void {
+  try {
+    new SinglePlaces(undefined).check([{ given: state, isGone: false, node: undefined }]);
+  } catch (error) {
+    // The copy names what is not plain data. A state with more objects than a Map can hold is not refused.
+    if (AeronError.is(error)) {
+      throw error;
+    }
   }
 }
 

@@ -120,6 +120,24 @@ describe('Code that does not fit the stored data is refused', () => {
   });
 });
 
+describe('A migration that leaves an object in two places', () => {
+  const queueing = (entry: (seat: object) => object) => ({
+    state: stateWith({ queue: [] }),
+    migrate: { 1: (old: Any) => ({ ...old, queue: [entry(old.seats.get('A1'))] }) },
+  });
+
+  it('is refused until it stores a copy', () => {
+    const refused = upgraded(queueing((seat) => seat));
+    assert.equal(refused.service.version, 1);
+    assert.match(refused.errors.join(), /state\.seats\.get\('A1'\) and state\.queue\[0\] are the same object/);
+    assert.deepEqual(stateOf(upgraded(queueing((seat) => ({ ...seat })))).queue, [{ price: 5 }]);
+  });
+
+  it('makes two of it in a replay of the previous format', () => {
+    assert.deepEqual(stateOf(replayed(queueing((seat) => seat))).queue, [{ price: 5 }]);
+  });
+});
+
 describe('Unchanged code starts', () => {
   let isLater = false;
   const schemas: Record<string, unknown> = {

@@ -14,6 +14,7 @@ import {
   NEWEST_LOG_RULES,
   roughLength,
 } from '../../encoding/mod.ts';
+import { refuseSharedObjects } from '../../state/mod.ts';
 import {
   copyState,
   describeTables,
@@ -38,7 +39,7 @@ import type { ReleaseTable } from './releases.ts';
 import { ServiceCore } from './service-core.ts';
 import { type Shape, shapeOf } from './shapes.ts';
 import { type TableWork, tablesFor } from './table-changes.ts';
-import { firstRowStep, withConvertedRows } from './table-conversions.ts';
+import { firstRowStep, hasStateStep, withConvertedRows } from './table-conversions.ts';
 import type { Timer } from './timers.ts';
 import { History, type TopicMark } from './topics.ts';
 
@@ -175,7 +176,7 @@ export function decodeSnapshot(
 /**
  * Creates a later version of a service, with a migrated copy of the state and nothing else: see `continueIn`. The given one is
  * unchanged, whatever the steps of `migrate` do.
- * @param rules those of the log, for a switch that it records
+ * @param rulesOfLog for a switch that it records
  * @throws AeronError UPGRADE_FAILED; NOT_PLAIN_DATA if a step has not returned plain data
  */
 export function migratedCore(
@@ -184,13 +185,17 @@ export function migratedCore(
   report: (error: AeronError) => void,
   afterSteps = (state: unknown) => state,
   work?: TableWork,
-  rules: LogRules = NEWEST_LOG_RULES,
+  rulesOfLog?: LogRules,
 ): ServiceCore {
+  const rules = rulesOfLog ?? NEWEST_LOG_RULES;
   useTimeZone(core.timeZone);
   const copy = copyState(core.state.raw);
   const failure = (step: number, cause: unknown) =>
     new AeronError('UPGRADE_FAILED', `migrate[${step}] has failed: ${messageOf(cause)}`, { cause });
   const stored = afterSteps(migrated(next, core.service.version, copy, failure, rules));
+  if (rulesOfLog?.singlePlaces && hasStateStep(core.service, next)) {
+    refuseSharedObjects(stored);
+  }
   const initial = initialStateOf(next);
   const state = completed(stored, initial, fieldsOf(initialOf(core.service)));
   return new ServiceCore(
