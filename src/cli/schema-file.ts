@@ -6,7 +6,8 @@ import { UsageError } from './arguments.ts';
 
 const MAX_FILE_LENGTH = 16 * 1024 * 1024;
 
-const XML_ENCODING = /^\s*<\?xml[^>]*?\sencoding\s*=\s*["']([^"']*)["']/;
+/** A declaration of UTF-16 that can be read in this way is left over from a conversion to UTF-8. */
+const XML_ENCODING = /^\s*<\?xml[^>]*?\sencoding\s*=\s*["'](?!utf-16)([^"']*)["']/i;
 
 /** Reads a schema with its includes, and passes it to a function. @throws UsageError */
 export function withSchema<T>(schemaPath: string, use: (schema: Schema) => T): T {

@@ -47,25 +47,29 @@ describe('aeron sbe in another project', () => {
     assert(runs());
   });
 
-  it('reads a schema in the encoding that it declares, or in which an editor has saved it', () => {
+  it('reads a schema in the encoding that it declares, or in UTF-8, and refuses other bytes', () => {
     const text = (declared: string) =>
       `<?xml version="1.0" encoding="${declared}"?>${schemaText('', '<message name="Tea" id="1" description="Café – €2"/>')}`;
     const ofWindows = (declared: string) =>
       Buffer.from(text(declared).replace('–', '\x96').replace('€', '\x80'), 'latin1');
-    const forms: Readonly<Record<string, readonly [content: Uint8Array, warning: RegExp]>> = {
-      'utf8.xml': [Buffer.from(text('UTF-8')), /^$/],
-      'marked.xml': [Buffer.from(`\ufeff${text('UTF-8')}`), /^$/],
-      'utf16.xml': [Buffer.from(`\ufeff${text('UTF-16')}`, 'utf16le'), /^$/],
-      'big-endian.xml': [Buffer.from(text('UTF-16'), 'utf16le').swap16(), /^$/],
-      'saved-again.xml': [Buffer.from(text('UTF-16')), /^$/],
-      'windows.xml': [ofWindows('windows-1252'), /^$/],
-      'latin.xml': [ofWindows('ISO-8859-1'), /^$/],
-      'wrong.xml': [ofWindows('UTF-8'), /^WARNING: wrong\.xml is not in UTF-8, and is read as windows-1252; .*\n$/],
+    const forms: Readonly<Record<string, Uint8Array>> = {
+      'utf8.xml': Buffer.from(text('UTF-8')),
+      'marked.xml': Buffer.from(`\ufeff${text('UTF-8')}`),
+      'saved-again.xml': Buffer.from(text('UTF-16')),
+      'windows.xml': ofWindows('windows-1252'),
+      'latin.xml': ofWindows('ISO-8859-1'),
     };
-    for (const [name, [content, warning]] of Object.entries(forms)) {
+    for (const [name, content] of Object.entries(forms)) {
       writeFileSync(join(project.folder, name), content);
-      assert.match(aeronSbe(name, 'tea').stderr, warning);
+      assert.equal(aeronSbe(name, 'tea').stderr, '');
       assert.match(readFileSync(join(project.folder, 'tea/tea.ts'), 'utf8'), /Café – €2/, name);
+    }
+    for (const content of [ofWindows('UTF-8'), Buffer.from(`\ufeff${text('UTF-16')}`, 'utf16le')]) {
+      writeFileSync(join(project.folder, 'other.xml'), content);
+      assert.match(
+        aeronSbe('other.xml', 'tea').stderr,
+        /cannot read other\.xml: it is not UTF-8 text\. Save it as UTF-8/,
+      );
     }
     const { status, stderr } = aeronSbe(schema('unknown.xml', text('EBCDIC')), 'tea');
     assert.equal(status, 1);
