@@ -8,12 +8,15 @@ const PART_OVERHEAD = 256;
 /** The number of changed parts that outlive their generation. One is enough to fail the call. */
 const MAX_OLD_CHANGES = 1000;
 
+const { getTime } = Date.prototype;
+
 /** A date, Map, Set or byte array in a row that a handler has got. It is a class for the same reason as `Note`. */
 class Part {
   readonly store: TableStore;
   readonly value: object;
   /** Whether it comes from a read, and not from the result of a write. */
   readonly isRead: boolean;
+  readonly isDate: boolean;
   key: Key;
   field: string;
   /** The value of the field, which is or contains the part. */
@@ -25,14 +28,19 @@ class Part {
     this.store = store;
     this.value = value;
     this.isRead = isRead;
+    this.isDate = kindOf(value) === 'date';
     this.key = key;
     this.field = field;
     this.outer = outer;
-    this.mark = markOf(value);
+    this.mark = this.currentMark;
+  }
+
+  get currentMark(): number {
+    return this.isDate ? getTime.call(this.value) : markOf(this.value);
   }
 
   get isChanged(): boolean {
-    return !Object.is(this.mark, markOf(this.value));
+    return !Object.is(this.mark, this.currentMark);
   }
 
   /** Records that the handler has written the part, as it is now, to a field of a row. */
@@ -40,7 +48,7 @@ class Part {
     this.key = key;
     this.field = field;
     this.outer = outer;
-    this.mark = markOf(this.value);
+    this.mark = this.currentMark;
   }
 
   isStoredIn(row: Row): boolean {
@@ -73,7 +81,7 @@ export class RowCopies {
     for (const field in row) {
       const outer = row[field];
       if (typeof outer === 'object' && isOwn(row, field)) {
-        forEachPart(outer, outer, (value) => this.addPart(new Part(store, key, field, outer, value, isRead)));
+        this.addField(store, key, field, outer, isRead);
       }
     }
   }
@@ -126,7 +134,7 @@ export class RowCopies {
     const hasOtherRead = parts.some(({ isRead, outer }) => isRead && outer !== latest);
     for (const part of parts) {
       if ((part.outer === latest && !hasOtherRead) || (part.isChanged && part.isStoredIn(stored))) {
-        part.mark = markOf(part.value);
+        part.mark = part.currentMark;
       }
     }
   }
@@ -142,6 +150,10 @@ export class RowCopies {
     return this.byField;
   }
 
+  private addField(store: TableStore, key: Key, field: string, outer: unknown, isRead: boolean): void {
+    forEachPart(outer, outer, (value) => this.addPart(new Part(store, key, field, outer, value, isRead)));
+  }
+
   private addPart(part: Part): void {
     if (this.youngLength > GENERATION_LENGTH) {
       const changed = this.old.filter(({ isChanged }) => isChanged).slice(0, MAX_OLD_CHANGES);
@@ -155,8 +167,7 @@ export class RowCopies {
     this.stores.add(part.store);
     this.young.push(part);
     this.unindexed.push(part);
-    this.youngLength +=
-      PART_OVERHEAD + part.key.length + (kindOf(part.value) === 'date' ? 0 : 2 * roughLength(part.value));
+    this.youngLength += PART_OVERHEAD + part.key.length + (part.isDate ? 0 : 2 * roughLength(part.value));
   }
 }
 
