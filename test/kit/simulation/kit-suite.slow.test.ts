@@ -13,6 +13,10 @@ describe('a service of the kit under faults does what its model does', () => {
     await passes(kitSuite, 24, 'timer: waits at MEMORY_FULL', 'timer: waits at STATE_TOO_LARGE', 'timer: retried');
   });
 
+  it('with failing timers, commands behind timers, and a retry after an outage of eight days', async () => {
+    await passes(kitSuite, 72, 'timer: waits at HANDLER_FAILED', 'timer: before a command', 'fault: long outage');
+  });
+
   it('in a log that is upgraded before its first call', async () => {
     await passes(kitSuite, 7181024, 'fault: rollout', 'fault: memory full');
   });
