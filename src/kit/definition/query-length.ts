@@ -1,4 +1,5 @@
 import type { ServiceLimits } from './service.ts';
+import { isRowsQuery } from './table-topic.ts';
 
 /** The default for the result of a query: 16 MiB, and room for the encoding around that much text or bytes. */
 const DEFAULT_QUERY_LENGTH = 16 * 1024 ** 2 + 1024;
@@ -12,7 +13,9 @@ export function notingResultLength(limits: ServiceLimits, given: Partial<Service
   return isDefault ? Object.defineProperty(limits, HAS_DEFAULT_RESULT_LENGTH, { value: true }) : limits;
 }
 
-/** The maximum length of the encoded result of a query, in bytes. */
-export function maxQueryLength(limits: ServiceLimits): number {
-  return HAS_DEFAULT_RESULT_LENGTH in limits ? DEFAULT_QUERY_LENGTH : limits.maxResultLength;
+/** The maximum length of the encoded result of a query, in bytes. A projection gets every row, whatever the limit. */
+export function maxQueryLength(limits: ServiceLimits, name?: unknown): number {
+  return HAS_DEFAULT_RESULT_LENGTH in limits
+    ? DEFAULT_QUERY_LENGTH
+    : Math.max(limits.maxResultLength, isRowsQuery(name) ? DEFAULT_QUERY_LENGTH : 0);
 }

@@ -4,6 +4,7 @@ import type { AnyHandler, Context } from './handler.ts';
 import type { Topic } from './topic.ts';
 import { topicCursor } from './topic-cursor.ts';
 
+const ROWS_QUERY = 'aeron:rows:';
 const IS_OF_TABLE: unique symbol = Symbol.for('aeron-ts.table-topic');
 /** The key of the method of a context that answers a `RowsQuestion`. */
 export const TABLE_ROWS: unique symbol = Symbol.for('aeron-ts.table-rows');
@@ -29,7 +30,7 @@ export type RowsAnswer<Row> =
  *
  *     topics: { orders: tableTopic<Order>({ access: 'client' }) }
  *
- * @param options `history` is 10,000 by default. A subscriber may read all rows, so there is no `when`.
+ * @param options `history` is 10,000 by default, of which at most 32 MiB are kept. A subscriber may read all rows, so there is no `when`.
  * @throws AeronError INVALID_DEFINITION
  */
 export function tableTopic<Row>(options: Partial<Pick<Topic, 'access' | 'history'>> = {}): Topic<RowChange<Row>> {
@@ -43,7 +44,11 @@ export function isTableTopic(topic: Topic | undefined): boolean {
 
 /** The query that gives a new subscriber the rows of a table. */
 export function rowsQueryOf(table: string): string {
-  return `aeron:rows:${table}`;
+  return ROWS_QUERY + table;
+}
+
+export function isRowsQuery(name: unknown): boolean {
+  return typeof name === 'string' && name.startsWith(ROWS_QUERY);
 }
 
 /** Returns queries with one more for each table that can be followed, under its topic's access rule; undefined if none can. */

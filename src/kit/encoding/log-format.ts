@@ -152,6 +152,10 @@ const FIRST_FORMATS = {
   unreadResults: 10,
   /** A caller's idempotency key stays for a week while there is room. Time without a leader does not count, and snapshots contain it. */
   lastingKeys: 10,
+  /** The history of a `tableTopic` is bounded in bytes, and grows only while the state has room. */
+  boundedTableTopics: 10,
+  /** A `page` of long rows ends early, and `deleteRange` deletes them. Before, both failed. */
+  shortPages: 10,
 } as const satisfies Record<string, LogFormat>;
 
 export type FormatRule = keyof typeof FIRST_FORMATS;

@@ -9,6 +9,9 @@ import {
 } from '../definition/mod.ts';
 import type { ProjectionOptions, TableProjectionOptions } from './options.ts';
 
+/** Follows every encoded key. */
+const AFTER_ALL_ROWS = '\xff';
+
 /** Ends the wait for a call when the projection is stopped. */
 export type Wait = <Result>(call: Promise<Result>) => Promise<Result>;
 
@@ -19,8 +22,11 @@ export interface Feed<Db> {
   readonly suffix: string;
   /** Throws unless the messages of the topic are those that `apply` expects. */
   check(): Promise<unknown>;
-  /** Replaces all rows, and returns the cursor after which the topic continues. */
-  rebuild(db: Db): Promise<string>;
+  /**
+   * Brings all rows up to date, and returns the cursor after which the topic continues.
+   * @param lostAt the cursor of the present rows, if the subscription has had a gap there
+   */
+  rebuild(db: Db, lostAt: string | undefined): Promise<string>;
   apply(db: Db, message: unknown): Promise<unknown>;
 }
 
@@ -71,9 +77,13 @@ export function tableFeed<Row, Db>(
     const { kind, row } = change as RowChange<Row>;
     return kind === 'delete' ? remove(db, row) : write(db, row);
   };
-  const rebuild = async (db: Db): Promise<string> => {
-    let answer = await ask();
-    await clear(db);
+  const rebuild = async (db: Db, lostAt: string | undefined): Promise<string> => {
+    // A row that is too long for a message of the topic still fits into the result of a query.
+    let answer = lostAt === undefined ? null : await ask({ cursor: lostAt, after: AFTER_ALL_ROWS });
+    if (answer === null) {
+      answer = await ask();
+      await clear(db);
+    }
     while (answer !== null) {
       const { changes, cursor, after, isComplete } = answer;
       for (const change of changes) {

@@ -113,8 +113,10 @@ class Projection<Db> {
   async run(): Promise<void> {
     const stored = await this.#store.read();
     const isUsable = stored !== undefined && stored !== this.#lostAt && parseCursor(stored) !== undefined;
-    const cursor = isUsable ? stored : await this.#store.advance(stored, (db) => this.#feed.rebuild(db));
+    const lostAt = stored === this.#lostAt ? stored : undefined;
+    const cursor = isUsable ? stored : await this.#store.advance(stored, (db) => this.#feed.rebuild(db, lostAt));
     if (cursor !== undefined) {
+      this.failures = lostAt === undefined || cursor === lostAt ? this.failures : 0;
       await this.#feed.check();
       this.#signal.throwIfAborted();
       await this.#follow(cursor).catch(async (error) => {

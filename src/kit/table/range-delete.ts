@@ -18,7 +18,8 @@ export function deleteRange(store: TableStore, access: TableAccess, range: Range
   checkBounds(store, range, options);
   const scan = new Scan(store, access, range);
   let count = 0;
-  for (let rows = scan.nextRows(BATCH_SIZE); rows.length > 0; rows = scan.nextRows(BATCH_SIZE)) {
+  const nextBatch = (): Row[] => scan.nextRows(BATCH_SIZE, false, true);
+  for (let rows = nextBatch(); rows.length > 0; rows = nextBatch()) {
     for (const row of rows) {
       // An index with `each` may name a row several times.
       const stored = store.versionAt(store.fieldsOf(store.primary, row));

@@ -10,6 +10,8 @@ import { Place } from './tree.ts';
 const ROW_OVERHEAD = 100;
 /** A query that reads more rows at once is more likely to sum them up than to return them. */
 const MAX_STORED_ROWS = 10_000;
+/** The estimated heap of a page, in bytes. Its rows then also fit into the result of a query. */
+const MAX_PAGE_LENGTH = 32 * 1024 ** 2;
 
 /** Connects a table to the call that uses it. */
 export interface TableAccess extends RangeReader {
@@ -84,8 +86,9 @@ export class Scan extends ViewIterator<Row> {
   /**
    * Returns up to this number of further rows.
    * @param isUnread whether only the encoder gets the array, before the table changes. Its elements may then be stand-ins.
+   * @param isPage whether the caller continues after the array, which may therefore end early
    */
-  nextRows(most: number, isUnread: boolean = false): Row[] {
+  nextRows(most: number, isUnread: boolean = false, isPage: boolean = false): Row[] {
     const { store, range, read } = this;
     const wanted = Math.min(most, range.limit - this.taken);
     const rows: Row[] = most === 1 ? NO_ROWS.slice() : [];
@@ -93,7 +96,8 @@ export class Scan extends ViewIterator<Row> {
     if (wanted > 0 && this.revision !== store.revision) {
       this.locate();
     }
-    let room = wanted > 1 ? this.access.maxReadLength : Infinity;
+    const endsEarly = isPage && this.access.rules?.shortPages === true;
+    let room = wanted > 1 ? (endsEarly ? MAX_PAGE_LENGTH : this.access.maxReadLength) : Infinity;
     const count = Math.min(wanted, this.remaining);
     const isSent = this.access.isReadOnly === true && count >= MIN_STORED_ROWS && count <= MAX_STORED_ROWS;
     const stored: Array<StoredRow | undefined> | undefined = isSent ? [] : undefined;
@@ -103,6 +107,10 @@ export class Scan extends ViewIterator<Row> {
       if (room < 0) {
         // A live query must run again when there are fewer rows.
         this.access.onRead(range, true);
+        if (endsEarly) {
+          this.retreat();
+          break;
+        }
         if (this.access.rules?.boundedRanges) {
           throw invalidRange(
             store,
@@ -156,6 +164,12 @@ export class Scan extends ViewIterator<Row> {
     this.remaining--;
     place.slot += step;
     return place.slot >= 0 && place.slot < place.page.count ? place : range.index.tree.seek(this.rank, place);
+  }
+
+  private retreat(): void {
+    this.rank -= this.range.isReverse ? -1 : 1;
+    this.remaining++;
+    this.range.index.tree.seek(this.rank, this.place);
   }
 
   private locate(): void {

@@ -54,7 +54,7 @@ class IndexView {
       throw invalidRange(this.#store, 'limit is 0; a page needs at least 1');
     }
     const scan = new Scan(this.#store, this.#access, range);
-    const rows = scan.nextRows(Infinity, isUnread);
+    const rows = scan.nextRows(Infinity, isUnread, true);
     const key = scan.finishPage();
     return { rows, next: key === undefined ? null : cursorAt(this.#store, range, key) };
   }

@@ -117,10 +117,39 @@ describe('An array of rows', () => {
   it('has the same limit in a command on every member, which a scan does not have', () => {
     const state = new TrackedState({ rows: large });
     assert.throws(() => state.writable.rows.range(), tooLong);
-    assert.throws(() => state.writable.rows.byGroup.page({ limit: 1000 }), tooLong);
     assert.equal(state.writable.rows.range({ limit: 279 }).length, 279);
     assert.equal([...state.writable.rows.scan()].length, 400);
     assert.equal(new TrackedState({ rows: large }, 6).writable.rows.range().length, 400);
+  });
+
+  it('ends early in a page, and the next page continues there', () => {
+    const state = new TrackedState({ rows: large });
+    state.tableLimits.heapLength = 1024 ** 3;
+    for (const open of [() => state.readable.rows, () => state.writable.rows, () => state.writable.rows.byGroup]) {
+      state.rollback();
+      const view = open() as typeof large;
+      for (const reverse of [false, true]) {
+        const first = view.page({ limit: 1000, reverse });
+        const second = view.page({ limit: 1000, reverse, after: first.next });
+        assert.deepEqual([first.rows.length, second.next], [279, null]);
+        assert.deepEqual(
+          [...first.rows, ...second.rows].map(({ id }) => id),
+          Array.from(view.scan({ reverse }), ({ id }) => id),
+        );
+      }
+    }
+    assert.throws(() => new TrackedState({ rows: large }, 9).writable.rows.page({ limit: 1000 }), tooLong);
+  });
+
+  it('does not limit deleteRange', () => {
+    const long = rows.from(Array(45).keys(), (id) => ({ ...rowOf(id), text: 'x'.repeat(1_000_000) }));
+    const { writable } = new TrackedState({ rows: long });
+    assert.equal(writable.rows.byGroup.deleteRange({ limit: 40 }), 40);
+    assert.deepEqual(
+      writable.rows.range().map(({ id }) => id),
+      [13, 20, 27, 34, 41],
+    );
+    assert.throws(() => new TrackedState({ rows: long }, 9).writable.rows.deleteRange({}), { code: 'INVALID_RANGE' });
   });
 
   it('is limited by the heap in a query', () => {

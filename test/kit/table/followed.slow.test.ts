@@ -93,7 +93,7 @@ describe('A projection of a table', () => {
     });
   });
 
-  it('gets rows that are too long for a message of a topic', async (test) => {
+  it('gets rows that are too long for a message of a topic, without a rebuild', async (test) => {
     const cluster = releaseSite({ members: 1 });
     await cluster.site.play(async () => {
       const { client, call, change, untilEqual } = await operate(cluster, test);
@@ -107,7 +107,7 @@ describe('A projection of a table', () => {
         test.mock.timers.tick(5);
         await cluster.site.sleep(5);
       }
-      assert.deepEqual(lengths(), [100, 1_000_000, 100]);
+      assert.deepEqual([lengths(), db.rebuilds, db.writes], [[100, 1_000_000, 100], 1, 4]);
       stop();
       await ended;
     });

@@ -15,6 +15,9 @@ import type { Topics } from './topics.ts';
 
 /** A call whose changes of a table are longer, in bytes, leaves a gap in the topic instead. */
 const MAX_CALL_LENGTH = 16 * 1024 ** 2;
+/** The history of a table has at most this many bytes, and those of all tables at most this share of `maxStateLength`. */
+const MAX_HISTORY_LENGTH = 32 * 1024 ** 2;
+const MAX_HISTORY_SHARE = 1 / 4;
 /** The changes that one query searches, in bytes. */
 const MAX_SEARCHED_LENGTH = 512 * 1024;
 /** The room in a result for all but its changes. */
@@ -84,17 +87,25 @@ export class FollowedTables {
     });
   }
 
-  /** Called after each call that may have written. */
-  end(isCommitted: boolean): void {
+  /**
+   * Called after each call that may have written.
+   * @param room the bytes by which the state may still grow. Beyond it, old changes give way, so that no write is refused for them.
+   */
+  end(isCommitted: boolean, room: number = 0): void {
     if (this.#pending.size === 0) {
       return;
     }
+    const maxTotal = this.#topics.length + Math.max(0, room);
+    const share = (MAX_HISTORY_SHARE * this.#service.limits.maxStateLength) / this.#names.length;
     for (const [name, { messages }] of isCommitted ? this.#pending : []) {
       if (messages === undefined) {
         this.#topics.skip(name);
       }
       for (const message of messages ?? []) {
         this.#topics.publish(name, message);
+      }
+      if (this.#state.rules.boundedTableTopics) {
+        this.#topics.shorten(name, Math.min(MAX_HISTORY_LENGTH, share), maxTotal);
       }
     }
     this.#pending.clear();

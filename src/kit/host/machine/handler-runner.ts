@@ -201,7 +201,7 @@ export class HandlerRunner {
         this.#freeKeys(growth + added - freed, entry);
       }
       context.commit();
-      machine.followed?.end(true);
+      machine.followed?.end(true, machine.isGrowthLimited ? 0 : this.#room());
       if (machine.state.isHashed) {
         machine.state.hash = outcomes.hashOfLast(hashOf(context.hash, machine.state.hash));
       }
@@ -291,7 +291,7 @@ export class HandlerRunner {
       outcomes.removeFrom(length);
       const result = machine.state.query((state) => run(state, input, context, machine.state.rules));
       const { limits } = machine.service;
-      const maxLength = maxQueryLength(limits);
+      const maxLength = maxQueryLength(limits, question.name);
       addOutcomeOf(result, maxLength, outcomes, maxLength === limits.maxResultLength ? undefined : QUERY_LIMIT);
     };
     try {

@@ -26,6 +26,8 @@ export type TopicMark = readonly [timeMs: number, newest: ReadonlyArray<readonly
 export class History {
   /** The number of the newest message; 0 if there is none. */
   newest: number;
+  /** The total length of the messages, in bytes. */
+  length: number;
   /** Message n is at index n - `#base`. The first `#dropped` elements are unused. */
   #messages: Uint8Array[];
   #dropped = 0;
@@ -33,6 +35,7 @@ export class History {
   constructor(newest = 0, messages: readonly Uint8Array[] = []) {
     this.newest = newest;
     this.#messages = [...messages];
+    this.length = messages.reduce((sum, message) => sum + message.length, 0);
   }
 
   get oldest(): number {
@@ -47,21 +50,22 @@ export class History {
   add(message: Uint8Array, limit: number): number {
     this.newest++;
     this.#messages.push(message);
+    this.length += message.length;
     return message.length - this.trim(limit);
   }
 
-  /** Drops the oldest messages beyond the limit, and returns their length in bytes. */
-  trim(limit: number): number {
-    let length = 0;
-    while (this.#messages.length - this.#dropped > limit) {
-      length += this.#messages[this.#dropped]!.length;
+  /** Drops the oldest messages beyond the limits, and returns their length in bytes. `maxLength` spares the newest one. */
+  trim(limit: number, maxLength: number = Infinity): number {
+    const { length } = this;
+    while (this.#messages.length - this.#dropped > (this.length > maxLength ? Math.min(limit, 1) : limit)) {
+      this.length -= this.#messages[this.#dropped]!.length;
       this.#messages[this.#dropped++] = NOTHING;
     }
     if (this.#dropped > this.#messages.length / 2) {
       this.#messages = this.#messages.slice(this.#dropped);
       this.#dropped = 0;
     }
-    return length;
+    return length - this.length;
   }
 
   /** Returns the messages after `number`, up to `maxLength` bytes in total, but at least one if there is any. */
@@ -117,6 +121,12 @@ export class Topics {
     this.#add(name, message, Object.hasOwn(this.#declared, name) ? this.#declared[name]!.history : DEFAULT_HISTORY);
   }
 
+  /** Drops the oldest messages of a topic until it has at most `maxLength` bytes, and all topics at most `maxTotal`. */
+  shorten(name: string, maxLength: number, maxTotal: number): void {
+    const history = this.#histories.get(name)!;
+    this.length -= history.trim(Infinity, Math.min(maxLength, history.length + maxTotal - this.length));
+  }
+
   /** Drops the history and passes over one number, so that every subscriber gets a gap. */
   skip(name: string): void {
     this.#add(name, NOTHING, 0);
@@ -163,7 +173,7 @@ export class Topics {
 
   restore(name: string, history: History): void {
     this.#histories.set(name, history);
-    this.length += history.messages.reduce((sum, message) => sum + message.length, 0);
+    this.length += history.length;
   }
 
   [Symbol.iterator](): IterableIterator<[string, History]> {
