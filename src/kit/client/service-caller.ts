@@ -7,10 +7,10 @@ import {
   type CallSignal,
   type ClientEvents,
   callDeadlineMs,
+  checkCallOptions,
   type FollowOptions,
   type LightCallOptions,
   type WatchOptions,
-  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import {
   type CallRemark,
@@ -85,6 +85,8 @@ interface OwnCallOptions extends LightCallOptions {
   /** Built-in calls are traced only with it. */
   readonly traceAs?: { readonly name: string; readonly parent: Span } | undefined;
 }
+
+const OWN_OPTIONS: ReadonlySet<string> = new Set<keyof OwnCallOptions>(['onRemark', 'traceAs']);
 
 /**
  * A client of one service. Each call is answered exactly once, even if leaders, sessions or the whole cluster fail.
@@ -197,10 +199,14 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
 
   /**
    * Calls a command or a query.
-   * @throws Rejection; CallError; AeronError INVALID_DURATION
+   * @throws Rejection; CallError; AeronError CONFIGURATION, INVALID_DURATION
    */
   call(name: string, input: unknown, options?: OwnCallOptions): Promise<unknown> {
-    warnOfMisplacedOptions(name, input, options, this.#platform.environment);
+    try {
+      checkCallOptions(name, input, options, OWN_OPTIONS);
+    } catch (error) {
+      return Promise.reject(error);
+    }
     const span = this.#options.isTraced === true && isTracing() ? this.#startSpan(name, options?.traceAs) : undefined;
     return this.#call(name, input, options, span);
   }
@@ -308,7 +314,7 @@ export class ServiceCaller implements SessionOwner, Messages.ServiceMessages {
   }
 
   watch(name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown> {
-    warnOfMisplacedOptions(name, input, options, this.#platform.environment);
+    checkCallOptions(name, input, options);
     const encode = () => {
       if (this.#isClosed) {
         throw closedError(false);

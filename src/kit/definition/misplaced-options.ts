@@ -1,3 +1,6 @@
+import { AeronError } from '../../platform/mod.ts';
+import type { LightCallOptions } from './call-signal.ts';
+
 /*
  * A handler that needs `ctx` but no input is written `claim(state, _, ctx)`, so its input can be anything. In
  * `claim({ idempotencyKey })`, the options would then travel as the input, and have no effect. The compiler and the clients
@@ -22,6 +25,16 @@ const FITS: ReadonlyMap<string, (value: unknown) => boolean> = new Map<
   ['idempotencyKey', (value) => typeof value === 'string'],
 ]);
 
+/** What a gateway passes to any kind of client, also through a program's wrapper. */
+const HINTS: Readonly<Record<Exclude<keyof LightCallOptions, keyof LikelyOptions>, true>> = {
+  isUnordered: true,
+  isIndependent: true,
+  timeLeftMs: true,
+  isPatient: true,
+  acceptsJson: true,
+};
+const KNOWN: ReadonlySet<string> = new Set([...FITS.keys(), ...Object.keys(HINTS)]);
+
 /** A command or a query as a method. Its input is optional if it may be undefined. */
 export type Method<Input, Options, Result> = unknown extends Input
   ? <const Given>(input?: AnyInput<Given, Input>, ...options: OptionsAfter<Given, Options>) => Result
@@ -42,22 +55,28 @@ type OptionsAfter<Given, Options> = [keyof Given] extends [never]
       : [options?: Options]
     : [options?: Options];
 
-const warned: Set<string> = new Set();
+/**
+ * Refuses a call whose options would have no effect. Options that are no object are ignored, so that `inputs.map(client.add)` works.
+ * @param own further options that this kind of client has
+ * @throws AeronError CONFIGURATION
+ */
+export function checkCallOptions(name: string, input: unknown, options: unknown, own?: ReadonlySet<string>): void {
+  if (options === undefined) {
+    checkInput(name, input);
+  } else if (typeof options === 'object') {
+    for (const key in options) {
+      if (!KNOWN.has(key) && own?.has(key) !== true) {
+        throw new AeronError(
+          'CONFIGURATION',
+          `'${name}' was called with the unknown option '${key}'; the options of a call are ${[...FITS.keys()].join(', ')}`,
+        );
+      }
+    }
+  }
+}
 
-/** Warns once for each name. It is only a guess, so the call proceeds. */
-export function warnOfMisplacedOptions(
-  name: string,
-  input: unknown,
-  options: unknown,
-  output: { warn(text: string): void },
-): void {
-  if (
-    options !== undefined ||
-    typeof input !== 'object' ||
-    input === null ||
-    ArrayBuffer.isView(input) ||
-    Array.isArray(input)
-  ) {
+function checkInput(name: string, input: unknown): void {
+  if (typeof input !== 'object' || input === null || ArrayBuffer.isView(input) || Array.isArray(input)) {
     return;
   }
   let names = '';
@@ -67,11 +86,11 @@ export function warnOfMisplacedOptions(
     }
     names += names === '' ? key : `, ${key}`;
   }
-  if (names !== '' && !warned.has(name)) {
-    warned.add(name);
-    output.warn(
-      `'${name}' was called with { ${names} } as its input, so these options have no effect. ` +
-        `Write ${name}(undefined, { ${names} }). If it is the input, pass {} as the options`,
+  if (names !== '') {
+    throw new AeronError(
+      'CONFIGURATION',
+      `'${name}' was called with { ${names} } as its input, where options have no effect. ` +
+        `Write ${name}(undefined, { ${names} }). If it is the input, write ${name}({ ${names} }, {})`,
     );
   }
 }

@@ -37,7 +37,7 @@ export type {
 } from './handler.ts';
 export { isHidden } from './hidden.ts';
 export { keyLifetimeMs } from './key-lifetime.ts';
-export { type Method, warnOfMisplacedOptions } from './misplaced-options.ts';
+export { checkCallOptions, type Method } from './misplaced-options.ts';
 export { type ContextOf, definePart, mergeParts, type ServicePart, type StateOf } from './parts.ts';
 export { maxQueryLength } from './query-length.ts';
 export { Rejection, type RejectionOf } from './rejection.ts';
@@ -49,10 +49,12 @@ export type {
   ClientMembers,
   Following,
   FollowOptions,
+  MessageOf,
   QueriesOf,
   QueryName,
   ServiceClient,
   TopicGap,
+  TopicName,
   TopicReset,
   UserOf,
   WithQueries,

@@ -85,9 +85,9 @@ export interface ClientMembers<Topics> extends AsyncDisposable {
 }
 
 /** The names of the topics; any string if the service declares none. */
-type TopicName<Topics> = keyof Topics extends never ? string : keyof Topics & string;
+export type TopicName<Topics> = keyof Topics extends never ? string : keyof Topics & string;
 
-type MessageOf<Topics, Name> = Name extends keyof Topics
+export type MessageOf<Topics, Name> = Name extends keyof Topics
   ? Topics[Name] extends Topic<infer Message>
     ? Message
     : unknown

@@ -1,6 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import {
   type CallError,
+  checkCallOptions,
   type Following,
   type FollowOptions,
   parseCursor,
@@ -9,7 +10,6 @@ import {
   type TopicGap,
   type TopicReset,
   type WatchOptions,
-  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import type { GatewayFrame, Subscribe } from '../wire/mod.ts';
 import { errorOf, toJson } from '../wire/mod.ts';
@@ -174,7 +174,7 @@ export function watching(
   input: unknown,
   options?: WatchOptions,
 ): AsyncIterableIterator<unknown> {
-  warnOfMisplacedOptions(name, input, options, console);
+  checkCallOptions(name, input, options);
   const subscription = new Subscription(carrier, { type: 'watch', name, input }, options?.signal);
   async function* changes() {
     let last: string | undefined;

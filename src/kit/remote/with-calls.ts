@@ -1,4 +1,4 @@
-import { type CallOptions, warnOfMisplacedOptions } from '../definition/mod.ts';
+import { type CallOptions, checkCallOptions } from '../definition/mod.ts';
 
 /**
  * Properties that the language, frameworks and test tools look up on any object, and call if they exist. These clients do not
@@ -17,7 +17,11 @@ export function withCalls<Client>(
       typeof name === 'symbol' || name in target || HOOKS.test(name)
         ? Reflect.get(target, name)
         : (input: unknown, options?: CallOptions) => {
-            warnOfMisplacedOptions(name, input, options, console);
+            try {
+              checkCallOptions(name, input, options);
+            } catch (error) {
+              return Promise.reject(error);
+            }
             return call(name, input, options === undefined ? {} : options);
           },
   }) as Client;

@@ -19,6 +19,7 @@ import {
   type AnyService,
   CallError,
   type CallOptions,
+  checkCallOptions,
   checkNames,
   type Duration,
   durationMs,
@@ -29,7 +30,6 @@ import {
   WATCH,
   type WatchOptions,
   type WithTopics,
-  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import { checkUser, decode, encode, timelineOf } from '../encoding/mod.ts';
 import { appVersionOf, identityIn, readServiceNote, STANDBY_PRINCIPAL, writeServiceNote } from '../host/mod.ts';
@@ -276,15 +276,15 @@ export async function openStandby(service: Service, options: StandbyOptions): Pr
   };
   const methods = Object.keys(handlers).map((each) => [
     each,
-    (input: unknown, call?: CallOptions) => {
-      warnOfMisplacedOptions(each, input, call, defaultPlatform().environment);
+    async (input: unknown, call?: CallOptions) => {
+      checkCallOptions(each, input, call);
       return query(each, input, call);
     },
   ]);
   return {
     ...Object.fromEntries(methods),
     [WATCH]: (name: string, input: unknown, how?: WatchOptions) => {
-      warnOfMisplacedOptions(name, input, how, defaultPlatform().environment);
+      checkCallOptions(name, input, how);
       return watches.watch(name, input, how);
     },
     follow: topics.follow.bind(topics),

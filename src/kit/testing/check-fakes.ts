@@ -1,4 +1,4 @@
-import { editDistance, printable } from '../../agrona/internal.ts';
+import { AeronError, editDistance, printable } from '../../agrona/internal.ts';
 import { TestLog } from '../../simulation/test-log/mod.ts';
 import { checkEffects, effectNames, isInstance } from '../client/mod.ts';
 import type { AnyEffects, AnyService } from '../definition/mod.ts';
@@ -10,10 +10,10 @@ const MAX_TYPOS = 2;
 const warnings: Set<string> = new Set();
 
 /**
- * Warns of a fake without an effect. If it is misspelled, its effect would stay pending unnoticed. That is only a guess, because
+ * Refuses a misspelled fake, whose effect would stay pending unnoticed. Any other fake without an effect gets a warning, because
  * tests may share their fakes.
  * @param services the service, and the one that it replaces during the test
- * @throws AeronError CONFIGURATION if a fake is not a function
+ * @throws AeronError CONFIGURATION if a fake is misspelled, or not a function
  */
 export function checkFakes(fakes: unknown, services: readonly AnyService[]): asserts fakes is AnyEffects {
   checkEffects(fakes);
@@ -28,12 +28,12 @@ export function checkFakes(fakes: unknown, services: readonly AnyService[]): ass
   for (const name of unknown) {
     const problem = `option effects has the fake '${printable(name)}', but service '${services[0]!.name}' declares no such effect`;
     const meant = unfaked.find((each) => editDistance(name, each) <= Math.min(MAX_TYPOS, name.length / 3));
+    if (meant !== undefined) {
+      throw new AeronError('CONFIGURATION', `${problem}; did you mean '${meant}'?`);
+    }
     if (!warnings.has(problem)) {
       warnings.add(problem);
-      const message =
-        meant === undefined
-          ? `${problem}. Remove it, or declare the effect; it has ${declared.join(', ') || 'none'}`
-          : `${problem}; did you mean '${meant}'?`;
+      const message = `${problem}. Remove it, or declare the effect; it has ${declared.join(', ') || 'none'}`;
       new TestLog().write({ level: 'warn', message, fields: {} });
     }
   }

@@ -1,7 +1,8 @@
 import { encodePrincipal } from '../../agrona/internal.ts';
 import { ServiceLines } from '../../cluster/service/mod.ts';
 import { guarded, installGuard, unguarded } from '../../platform/guard/mod.ts';
-import type { LogLine } from '../../platform/mod.ts';
+import { AeronError, type LogLine } from '../../platform/mod.ts';
+import { checkNames } from '../../platform/options/mod.ts';
 import { TestLog } from '../../simulation/test-log/mod.ts';
 import { type Outcome, settle } from '../client/mod.ts';
 import {
@@ -9,17 +10,19 @@ import {
   CallError,
   type CallOptions,
   type ClientMembers,
+  checkCallOptions,
   type Duration,
   durationMs,
   type EffectsOf,
+  type MessageOf,
   type Method,
   type QueriesOf,
   type Service,
   type ServiceClient,
+  type TopicName,
   WATCH,
   type WatchOptions,
   type WithQueries,
-  warnOfMisplacedOptions,
 } from '../definition/mod.ts';
 import { decode, EFFECTS, encodeCallFor, subscriptionName } from '../encoding/mod.ts';
 import {
@@ -38,13 +41,11 @@ import { MockWatches } from './mock-watches.ts';
 /** The initial cluster time: 1 January 2026. */
 const START_MS = Date.UTC(2026, 0, 1);
 
-const TEST_OUTPUT = {
-  warn: (message: string): void => void new TestLog().write({ level: 'warn', message, fields: {} }),
-};
+const OWN_OPTIONS: ReadonlySet<string> = new Set(['credential']);
 
 /** The commands and queries of a service as synchronous methods, together with the members of `MockMembers`. */
 export type MockCluster<Defined> = MockCalls<ServiceClient<Defined>> &
-  MockMembers<StateOf<Defined>> &
+  MockMembers<StateOf<Defined>, TopicsOf<Defined>> &
   WithQueries<keyof QueriesOf<Defined>> &
   Omit<MockEffects & MockLogs, keyof ServiceClient<Defined>>;
 
@@ -55,6 +56,9 @@ interface MockLogs {
 
 export type StateOf<Defined> =
   Defined extends Service<infer State, infer _Commands, infer _Queries, infer _Timers, infer _Topics> ? State : never;
+
+type TopicsOf<Defined> =
+  Defined extends Service<infer _State, infer _Commands, infer _Queries, infer _Timers, infer Topics> ? Topics : never;
 
 type MockCalls<Client> = {
   readonly [Name in Exclude<
@@ -74,7 +78,7 @@ type MockCallOptions<Options = CallOptions> =
   (Omit<NonNullable<Options>, 'signal'> & { readonly credential?: string }) | number;
 
 /** Members of a mock cluster, besides the methods of its service. */
-export interface MockMembers<State> {
+export interface MockMembers<State, Topics = unknown> {
   /** Cluster time in milliseconds since 1970. It changes only by `advance`. */
   readonly now: number;
   /** The state of the service. It is live: later calls change what you have read from it. Use commands to change it. */
@@ -83,8 +87,11 @@ export interface MockMembers<State> {
   readonly timers: readonly MockTimer[];
   /** Advances cluster time, running the timers that become due, each at its deadline. */
   advance(duration: Duration): void;
-  /** The messages in the history of a topic, oldest first. With `options`, those that the access rule shows to this subscriber. */
-  published(topic: string, options?: MockCallOptions): unknown[];
+  /**
+   * The messages in the history of a topic, oldest first. With `options`, those that the access rule shows to this subscriber.
+   * @throws AeronError UNKNOWN_TOPIC if the service declares topics, but not this one
+   */
+  published<Name extends TopicName<Topics>>(topic: Name, options?: MockCallOptions): MessageOf<Topics, Name>[];
   /** Calls a command or a query by name, for names that clash with the members of this interface. */
   call(name: string, input?: unknown, options?: MockCallOptions): unknown;
 }
@@ -119,6 +126,7 @@ export function mockCluster<Defined>(
   service: Defined,
   options: { readonly effects?: NoInfer<Partial<EffectsOf<Defined>>> } = {},
 ): MockCluster<Defined> {
+  checkNames('mockCluster()', options, { effects: true });
   const { commands, queries } = service as AnyService;
   const mock = new Mock(service as AnyService, options.effects);
   for (const name of [...Object.keys(commands), ...Object.keys(queries)]) {
@@ -150,7 +158,7 @@ function asMember<Result>(action: () => Result): Result {
 
 let isGuardInstalled = false;
 
-class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
+class Mock implements Omit<MockMembers<unknown>, 'published'>, MockEffects, MockLogs {
   now = START_MS;
   readonly #core: ServiceCore;
   readonly #watches: MockWatches;
@@ -189,7 +197,7 @@ class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   }
 
   call(name: string, input?: unknown, options?: MockCallOptions): unknown {
-    warnOfMisplacedOptions(name, input, options, TEST_OUTPUT);
+    checkCallOptions(name, input, options, OWN_OPTIONS);
     const { user, idempotencyKey, credential } = typeof options === 'object' ? options : {};
     const outcome = this.#apply(encodeCallFor(user, name, input, idempotencyKey), credential);
     this.#watches.update();
@@ -234,6 +242,15 @@ class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   }
 
   published(topic: string, options?: MockCallOptions): unknown[] {
+    const { name, topics } = this.#core.service;
+    const declared = Object.keys(topics);
+    if (declared.length > 0 && !declared.includes(topic)) {
+      throw new AeronError(
+        'UNKNOWN_TOPIC',
+        `service '${name}' declares no topic '${topic}', but: ${declared.join(', ')}`,
+      );
+    }
+    checkCallOptions('published', undefined, options, OWN_OPTIONS);
     if (typeof options === 'object') {
       const principal = senderOf(options.credential).encodedPrincipal;
       const asked = { topic: subscriptionName(topic, options.user), number: 0, principal };
@@ -247,7 +264,7 @@ class Mock implements MockMembers<unknown>, MockEffects, MockLogs {
   }
 
   [WATCH](name: string, input: unknown, options?: WatchOptions): AsyncIterableIterator<unknown> {
-    warnOfMisplacedOptions(name, input, options, TEST_OUTPUT);
+    checkCallOptions(name, input, options, OWN_OPTIONS);
     return this.#watches.watch(name, input, options);
   }
 

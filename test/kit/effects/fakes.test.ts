@@ -71,21 +71,18 @@ describe('Effects in a mock cluster', () => {
     assert.deepEqual([shop.ended(), shop.effects], [[[1, 'paid']], []]);
   });
 
-  it('warn of a fake that may be misspelled, and leave the similar effect pending', async (t) => {
-    const warn = t.mock.method(console, 'log', () => {});
+  it('must not be misspelled', async () => {
     const effects = { chrage: () => 'paid', mail() {} };
     const shop = mockCluster(till, { effects });
     shop.buy();
-    await shop.runEffects();
-    assert.deepEqual([shop.ended(), shop.effects.length], [[], 1]);
-    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'chrage'.* no such effect; did you mean 'charge'\?$/);
+    await assert.rejects(shop.runEffects(), /fake 'chrage'.* no such effect; did you mean 'charge'\?$/);
+    assert.throws(() => mockCluster(till, { effect: effects } as never), /has no 'effect', but: effects/);
   });
 
-  it('warn of it in a simulation too', async (t) => {
-    const warn = t.mock.method(console, 'log', () => {});
+  it('must not be misspelled in a simulation either', async () => {
     const effects = { charge: () => 'paid', mall() {} };
-    await simulate(till, { effects, seeds: 1, workload: (client) => client.buy() });
-    assert.match(warn.mock.calls[0]!.arguments[0], /^WARN .*fake 'mall'.* did you mean 'mail'\?$/);
+    const workload = (client: { buy(): Promise<unknown> }) => client.buy();
+    await assert.rejects(simulate(till, { effects, seeds: 1, workload }), /fake 'mall'.* did you mean 'mail'\?/);
   });
 
   it('warn once of a fake that belongs to another service, and run the others', async (t) => {

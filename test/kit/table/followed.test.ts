@@ -52,6 +52,13 @@ describe('A tableTopic', () => {
     ]);
   });
 
+  it('cannot be misspelled in a test', () => {
+    const hall = mockCluster(hallOf());
+    // @ts-expect-error the compiler refuses it too
+    assert.throws(() => hall.published('seat'), { code: 'UNKNOWN_TOPIC', message: /no topic 'seat', but: seats/ });
+    assert.throws(() => hall.published('seats', { usr: null } as never), /unknown option 'usr'/);
+  });
+
   it('gives a new subscriber each row and each change once, while calls write between its pages', () => {
     const random = randomOf(SEED);
     for (let round = 0; round < 10; round++) {
@@ -116,5 +123,67 @@ describe('A tableTopic', () => {
     const stray = defineService({ ...hallOf(), commands: {}, topics: { seat: tableTopic() } });
     assert.throws(() => mockCluster(stray), { code: 'INVALID_DEFINITION', message: /'seat'.*: seats, other/ });
     assert.throws(() => tableTopic({ access: 'user', when: () => true } as never), { code: 'INVALID_DEFINITION' });
+  });
+});
+
+describe('The history of long rows', () => {
+  const documents = table((row: { id: number; views: number; file: Uint8Array }) => row, { key: 'id' });
+  const libraryOf = (maxStateLength: number, length: number) =>
+    defineService({
+      name: 'library',
+      limits: { maxStateLength, maxResultLength: 5000 },
+      state: () => ({ documents: documents.from([{ id: 1, views: 0, file: new Uint8Array(length) }]) }),
+      topics: { documents: tableTopic() },
+      commands: { view: (state, views: number) => void state.documents.update(1, { views }) },
+    });
+  const started = (maxStateLength: number, length: number, format?: 9) => {
+    const service = libraryOf(maxStateLength, length);
+    const core = new ServiceCore(service as never, service.state(), assert.ifError, format);
+    const sender = { id: 1, encodedPrincipal: new Uint8Array(0) };
+    const entry = { position: 1, nowMs: 0, isLeader: true };
+    const clientId = core.openClient(sender, entry);
+    const answers = { sendResults() {}, sendResumeFrom() {}, sendClientUnknown() {} };
+    let sent = 0;
+    /** Returns the number of changes that the history has afterwards. */
+    const view = (count: number): number => {
+      const calls = Array.from({ length: count }, (_, index) => ['view', (sent + index + 1) % 100]);
+      core.call({ clientId, firstSequence: sent + 1, acknowledged: sent, calls }, sender, entry, answers);
+      sent += count;
+      const { messages, newest } = core.topics.page('documents', 0, Infinity);
+      assert.equal(newest, sent);
+      assert.equal(
+        core.topics.length,
+        messages.reduce((sum, { length }) => sum + length, 0),
+      );
+      return messages.length;
+    };
+    return { core, view };
+  };
+
+  it('has at most 32 MiB, and a quarter of the limit of the state', () => {
+    assert.equal(started(1024 ** 3, 1_000_000).view(40), 33);
+    assert.equal(started(420_000, 10_000).view(20), 10);
+  });
+
+  it('stops growing when the memory or the state is full, and refuses no write', () => {
+    const { core, view } = started(1_000_000, 10_000);
+    view(3);
+    core.isGrowthLimited = true;
+    assert.equal(view(10), 3);
+    core.isGrowthLimited = false;
+    core.stateLength = 1_000_000 - 55_000;
+    assert.equal(view(10), 5);
+  });
+
+  it('keeps every change in log format 9, and is shortened by the first write after it', () => {
+    const { core, view } = started(420_000, 10_000, 9);
+    assert.equal(view(50), 50);
+    core.useFormat(10);
+    assert.equal(view(1), 10);
+  });
+
+  it('reaches a projection whatever the limit of results', () => {
+    const answer = mockCluster(libraryOf(1024 ** 3, 900_000)).call('aeron:rows:documents');
+    assert.equal((answer as RowsAnswer<{ file: Uint8Array }>)!.changes[0]!.row.file.length, 900_000);
   });
 });
