@@ -1,7 +1,23 @@
 import { AeronError } from '../../platform/mod.ts';
 import { elementStep, isOwn, kindOf, propertyStep, valueStep } from '../encoding/mod.ts';
-import type { TrackedNode, Written } from './transaction.ts';
 import { NODE } from './view-target.ts';
+
+/** An object of the state that the call has read. */
+interface PlacedNode {
+  readonly source: object;
+  readonly view: object;
+  readonly parent: PlacedNode | undefined;
+  readonly key: unknown;
+  step(key: unknown): string;
+}
+
+interface Written {
+  readonly stored: object;
+  readonly given: object;
+  readonly node: PlacedNode;
+  readonly key: unknown;
+  readonly isGone: boolean;
+}
 
 /** A write of a call, or a whole state. */
 type Write = Written | { readonly given: unknown; readonly isGone: false; readonly node: undefined };
@@ -29,7 +45,7 @@ export class SinglePlaces {
   private readonly places: Map<object, Write> = new Map();
   /** The same for the content of frozen objects, which may repeat with them. */
   private placesInValues: Map<object, Write> | undefined;
-  private moved: TrackedNode[] | undefined;
+  private moved: PlacedNode[] | undefined;
 
   /** @param released the stored objects that the call has removed from their places */
   constructor(released: ReadonlySet<object> | undefined) {
@@ -123,19 +139,19 @@ export class SinglePlaces {
     }
   }
 
-  private isInState(node: TrackedNode): boolean {
+  private isInState(node: PlacedNode): boolean {
     return this.keepsPlace(node) || this.places.has(node.view);
   }
 
-  private keepsPlace({ source, parent }: TrackedNode): boolean {
+  private keepsPlace({ source, parent }: PlacedNode): boolean {
     return parent === undefined || (!this.released?.has(source) && this.isInState(parent));
   }
 
-  private oldPathOf({ source, parent, key }: TrackedNode): string {
+  private oldPathOf({ source, parent, key }: PlacedNode): string {
     return parent === undefined ? 'state' : this.pathBelow(parent, key, source);
   }
 
-  private pathBelow(node: TrackedNode, key: unknown, stored: object): string {
+  private pathBelow(node: PlacedNode, key: unknown, stored: object): string {
     const { source, view } = node;
     const path = this.keepsPlace(node) ? this.oldPathOf(node) : this.pathsOf(view, this.places.get(view)!)[0];
     // The elements of an array may have moved since.
@@ -163,8 +179,8 @@ export function refuseSharedObjects(state: unknown): void {
   }
 }
 
-function nodeOfView(value: object): TrackedNode | undefined {
-  const node = (value as { [NODE]?: TrackedNode })[NODE];
+function nodeOfView(value: object): PlacedNode | undefined {
+  const node = (value as { [NODE]?: PlacedNode })[NODE];
   return node?.view === value ? node : undefined;
 }
 

@@ -180,7 +180,7 @@ export class Note {
 }
 
 /** An object that a handler has added to the state. It is a class for the same reason as `Note`. */
-export class Written {
+class Written {
   readonly stored: object;
   readonly given: object;
   readonly node: TrackedNode;

@@ -147,6 +147,13 @@ function change(row: Post, which: number, amount: number): keyof Post {
   return field as keyof Post;
 }
 
+function rowStepOf(which: number, amount: number): (row: Post) => Post {
+  return (row) => {
+    change(row, which, amount);
+    return row;
+  };
+}
+
 function withRow(use: (call: Call, row: Post, b: number, c: number) => unknown): Step {
   return (call, a, b, c) => {
     const row = a % 2 === 0 ? call.posts.get(a % 3) : pick(call.posts.range(), a);
@@ -191,7 +198,7 @@ const COMMON: readonly Step[] = [
     const field = change(row, b, call.unique());
     call.posts.update(row.id, pick([row, { [field]: row[field] }, { [field]: structuredClone(row[field]) }], c));
   }),
-  withRow((call, { id }, b) => call.posts.update(id, (row) => (change(row, b, call.unique()), row))),
+  withRow((call, { id }, b) => call.posts.update(id, rowStepOf(b, call.unique()))),
   // A plain table returns the stored row, where the kit returns a value.
   withRow((call, row, b, c) => call.hasChangedRow || put(container(call, b), c, Object.freeze(structuredClone(row)))),
   (_, a) => {
@@ -314,7 +321,7 @@ async function compare(format: LogFormat, faults: readonly Fault[], numRuns: num
         assert.equal(thrown, undefined, where);
         counts.accepted++;
       } else if (faults.includes('a row step that runs twice')) {
-        const rowStep = (row: Post): Post => (change(row, call, 6 * index), row);
+        const rowStep = rowStepOf(call, 6 * index);
         member.restart(rowStep);
         restarted.restart(rowStep);
         next.rows.forEach(rowStep);
