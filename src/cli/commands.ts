@@ -570,19 +570,23 @@ export const COMMANDS: readonly Command[] = [
   command({
     names: ['what-if'],
     group: 'service',
-    words: '[dir] <other.ts>',
+    words: '[dir] [other.ts]',
     cluster: replaysLog,
     flags: {
       ...RANGE_FLAGS,
-      limit: count('the number of calls and of values that are listed; 100 by default'),
+      'new-rules': toggle('instead of other code, tries the rules of this aeron-ts on the log of an earlier one'),
+      limit: count('the number of calls and of values that are listed; 100 by default, or 3 for each new rule'),
       ...SERVICE_FLAG,
       json: toggle('prints one line of JSON; docs/operate/history.md lists its fields'),
     },
     summary: 'replays the log with another version of a service, and shows the differences',
     example: 'what-if data/ledger-0 src/ledger-fixed.ts --from yesterday',
     details: HISTORY_DETAILS,
-    exitCodes: '0: nothing would differ; 2: something would; 1: an error',
-    run: async (line) => (await import('./service/what-if.ts')).whatIf(line),
+    exitCodes: '0: nothing would differ; 2: something would; 1: an error, or --new-rules has compared nothing',
+    run: async (line) =>
+      line.flags['new-rules']
+        ? (await import('./service/new-rules.ts')).newRules(line)
+        : (await import('./service/what-if.ts')).whatIf(line),
   }),
   command({
     names: ['verify-determinism'],

@@ -53,7 +53,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   state: 'at search limit offset service members credentials json',
   sql: 'at timeout service members credentials json csv',
   history: 'from to limit before call inspect inspect-port service members credentials messages schema session json',
-  'what-if': 'from to limit service json',
+  'what-if': 'from to new-rules limit service json',
   'verify-determinism': 'service egress schema',
   sbe: 'ts-imports rules',
 };

@@ -131,7 +131,12 @@ function withJsonValues(part: unknown): unknown {
 }
 
 /** Formats a call, and what each version has done in it. */
-export function differenceLines({ was, wouldBe, details = [] }: CallDifference): string[] {
+export function differenceLines(difference: CallDifference): string[] {
+  return comparisonLines(difference, true);
+}
+
+/** @param isHinted whether a difference that the lines do not show gets a line of its own */
+export function comparisonLines({ was, wouldBe, details = [] }: CallDifference, isHinted: boolean): string[] {
   const side = (title: string, call: Call | undefined, shown: Call) => {
     const otherCall = call === undefined || call.name === shown.name ? '' : `${call.name}(${call.input.text}) `;
     const [first, ...rest] =
@@ -149,7 +154,7 @@ export function differenceLines({ was, wouldBe, details = [] }: CallDifference):
     ...side('was:       ', was, shown),
     ...side('would be:  ', wouldBe, shown),
     ...(isInvisible || isShortened ? details.map((detail) => `    differs:   ${changeText(detail)}`) : []),
-    ...((isInvisible || isShortened) && details.length === 0 && was?.answer.kind === wouldBe?.answer.kind
+    ...(isHinted && (isInvisible || isShortened) && details.length === 0 && was?.answer.kind === wouldBe?.answer.kind
       ? ['    Any other difference is in the order of fields, or in a part that is too long to show.']
       : []),
   ];

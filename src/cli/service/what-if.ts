@@ -19,7 +19,9 @@ export async function whatIf(line: HistoryLine): Promise<number> {
   const source = sourceOf(line, 2);
   const [, other] = line.words;
   if (other === undefined) {
-    throw new UsageError('needs <other.ts>, the module with the version of the service that is to be tried');
+    throw new UsageError(
+      'needs <other.ts>, the module with the version of the service that is to be tried, or --new-rules',
+    );
   }
   const options = { from: line.flags.from, to: line.flags.to, other, limit: line.flags.limit };
   announceCode(source);

@@ -56,7 +56,7 @@ export const queriesState: ClusterUseOf = (line) => {
 
 /** `[dir] <other.ts>`. */
 export const replaysLog: ClusterUseOf = ({ words, flags }) =>
-  words.length < 2 && (flags['target'] !== undefined || /\.\w+$/.test(words[0] ?? ''))
+  words.length < (flags['new-rules'] ? 1 : 2) && (flags['target'] !== undefined || /\.\w+$/.test(words[0] ?? ''))
     ? { takes: 'directory' }
     : undefined;
 

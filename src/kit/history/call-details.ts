@@ -5,6 +5,8 @@ import type { Change } from './results.ts';
 import { SHORT } from './show-value.ts';
 import type { Values } from './values.ts';
 
+/** The changes of one call in which a difference is looked for. */
+export const MAX_WRITES = 1000;
 const MAX_DETAILS = 5;
 /** The characters that are shown before the first one in which two long texts differ. */
 const CONTEXT_LENGTH = 20;

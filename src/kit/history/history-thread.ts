@@ -7,10 +7,12 @@ import { loadCode, loadModule } from './code.ts';
 import { applyToCopy, type DryRunOptions } from './dry-run.ts';
 import { CallSearch, findCall } from './find-calls.ts';
 import { MemberLog } from './member-log.ts';
+import { compareRules } from './new-rules.ts';
 import type {
   HistoryOptions,
   HistoryProgress,
   LookOptions,
+  NewRulesOptions,
   Progress,
   Source,
   WhatIfOptions,
@@ -46,6 +48,10 @@ const tasks = {
     const original = await loadCode(source, log);
     const other = await loadModule({ ...source, module: options.other }, platform);
     return compareVersions(log, [original, other], options, report);
+  },
+  async newRules([source, options]: readonly [Source, NewRulesOptions], report: Report<Progress>) {
+    using log = new MemberLog(platform, source.directory);
+    return compareRules(log, await loadCode(source, log), options, report);
   },
   async open([source, when]: readonly [Source, When | undefined], report: Report<Progress>) {
     using log = new MemberLog(platform, source.directory);

@@ -13,6 +13,8 @@ import type {
   HistoryProgress,
   LookOptions,
   Moment,
+  NewRules,
+  NewRulesOptions,
   Page,
   Progress,
   Source,
@@ -138,6 +140,17 @@ export async function dryRun(
 export async function whatIf(source: Source, options: WhatIfOptions & Watch<WhatIfProgress>): Promise<WhatIf> {
   options.signal?.throwIfAborted();
   return prepareWhatIf().run(source, options);
+}
+
+/**
+ * Applies a part of the log by the rules of the newest log format, and returns the calls that would differ.
+ * @throws as `openState`
+ */
+export async function tryNewRules(
+  source: Source,
+  { onProgress, signal, ...options }: NewRulesOptions & Watch,
+): Promise<NewRules> {
+  return replaying(signal, (replayer) => replayer.run('newRules', [source, checked(options)], onProgress));
 }
 
 /** Starts the process for one `whatIf`, which takes half a second. It ends with `run` or `close`. */

@@ -26,6 +26,7 @@
  *                                  index-paths.ts                           rows by an index, unless it has a hidden field
  *                                  table-rows.ts, typed-keys.ts             rows by rank, and by what a person types
  *
+ * `tryNewRules` (new-rules.ts, rule-differences.ts) compares it with a second one in the newest log format.
  * `dryRun` (dry-run.ts) makes one more call on such a copy.
  * `messagesOf` (messages.ts, sbe-message.ts) lists the messages of any clustered service, without its code.
  */
@@ -39,6 +40,7 @@ export {
   prepareWhatIf,
   readTable,
   type StateView,
+  tryNewRules,
   type Watch,
   whatIf,
 } from './history.ts';

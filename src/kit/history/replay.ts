@@ -11,11 +11,13 @@ import { WatchedService } from './watched-service.ts';
 /** A snapshot is in memory as a whole while it is decoded, and its state takes at least as much again. */
 const MIN_MEMORY_FACTOR = 2;
 
+export type SecondService = Pick<WatchedService, 'onTerm' | 'onSessionMessage' | 'onTimerEvent'>;
+
 /** A copy of a service on the log of a directory, from the latest snapshot before a position. */
 export class Replay implements Disposable {
   readonly service: WatchedService;
   /** A second service that gets the same entries, each after the first one. */
-  second: WatchedService | undefined;
+  second: SecondService | undefined;
   /** Called when both have applied an entry with calls. */
   afterEntry: (() => void) | undefined;
   readonly #log: MemberLog;
@@ -32,7 +34,7 @@ export class Replay implements Disposable {
       onStart: (cluster, image) => service.onStart(cluster, image),
       onNewLeadershipTermEvent: (term) => {
         service.kit.onNewLeadershipTermEvent(term);
-        this.second?.kit.core.onTerm(timestampMs(term.timestamp));
+        this.second?.onTerm(timestampMs(term.timestamp));
       },
       onSessionMessage: (session, timestamp, buffer, offset, length) => {
         service.onSessionMessage(session, timestamp, buffer, offset, length);

@@ -227,6 +227,43 @@ export interface WhatIf {
   readonly warnings: readonly string[];
 }
 
+export interface NewRulesOptions extends Range {
+  /** The maximum number of calls that are listed for each difference of a handler; 3 by default. All are counted. */
+  readonly limit?: number | undefined;
+}
+
+export interface HandlerDifferences extends Pick<Call, 'kind' | 'name'> {
+  /** `what` is such as 'would fail with STALE_STATE'. `calls` has the first ones. */
+  readonly differences: ReadonlyArray<{
+    readonly what: string;
+    readonly count: number;
+    readonly calls: readonly CallDifference[];
+  }>;
+}
+
+/** A switch to other code that would leave other values, or fail. */
+export interface RuleMigration {
+  readonly position: number;
+  readonly version: number;
+  readonly count: number;
+  /** The first ones: `before` is what happened. */
+  readonly values: readonly Change[];
+  readonly error?: string;
+}
+
+/** What the newest log format would have done with the calls of an earlier one. */
+export interface NewRules {
+  readonly from: Moment;
+  readonly to: Moment;
+  /** Whether the log has that format at the end. Its calls in that format are not counted. */
+  readonly hasNewRules: boolean;
+  readonly callCount: number;
+  readonly uncomparedCount: number;
+  readonly handlers: readonly HandlerDifferences[];
+  readonly migrations: readonly RuleMigration[];
+  readonly warnings: readonly string[];
+}
+
 /** What a clustered service got from its log. */
 export interface LoggedMessage extends Moment {
   readonly kind: 'message' | 'timer' | 'open' | 'close';

@@ -7,7 +7,7 @@ import { AeronError } from '../../platform/mod.ts';
 import { sbeBuffer } from '../../sbe/mod.ts';
 import { watchdog } from '../../threads/mod.ts';
 import type { Caller } from '../definition/mod.ts';
-import { type CallBatch, decode, type LogRules } from '../encoding/mod.ts';
+import { type CallBatch, decode, type LogRules, NEWEST_FORMAT } from '../encoding/mod.ts';
 import {
   type CallObserver,
   continueIn,
@@ -41,6 +41,10 @@ export interface CallWatcher {
   onCall(call: AppliedCall): void;
 }
 
+/** Starting a copy, and sharing a page of a table with it, take as long as copying this many bytes. */
+const START_COST = 32 * 1024;
+const PAGE_COST = 128;
+
 /** Calls of one message are usually described one after the other. Keeping each decoded message would take much memory. */
 let lastDecoded: { readonly message: Uint8Array; readonly batch: CallBatch } | undefined;
 
@@ -53,6 +57,8 @@ export class WatchedService implements CallObserver {
   snapshotVersion: number | undefined;
   /** Whether `takeOver` has given rows the defaults of their new schema. */
   hasFilledRows = false;
+  /** The number of handlers that have begun. */
+  runCount = 0;
   readonly #code: Code;
   /** Whether this version has answered the calls of the log, so that those of other versions are refused. */
   #isOriginal = true;
@@ -119,6 +125,27 @@ export class WatchedService implements CallObserver {
     this.kit.upgrade.use(other.#isAbsent ? continueIn(this.kit.core, core) : core);
   }
 
+  /** Starts from the present state and code of another copy, in the newest log format. Returns the approximate bytes copied. */
+  takeOverWithNewestRules(other: WatchedService): number {
+    const { core, format, upgrade } = other.kit;
+    const { service } = core;
+    const header = { format, service: service.name, serviceVersion: service.version };
+    const [bytes, pages] = [encodeSnapshot(core), holdPages(core.state.tables.values())];
+    this.#isOriginal = false;
+    this.onStart(other.#cluster, undefined);
+    this.kit.upgrade.use(decodeSnapshot(service, header, bytes, () => {}, undefined, pages));
+    this.kit.core.useFormat(NEWEST_FORMAT);
+    if (!upgrade.isNew) {
+      this.kit.upgrade.serve();
+    }
+    return START_COST + bytes.length + PAGE_COST * pages.length;
+  }
+
+  /** For a copy that follows the code of another one. */
+  onTerm(nowMs: number): void {
+    this.kit.core.onTerm(nowMs);
+  }
+
   get #isAbsent(): boolean {
     return this.#code.absence !== undefined && this.kit.core.releases.active === undefined;
   }
@@ -156,6 +183,7 @@ export class WatchedService implements CallObserver {
   }
 
   onBegin(): void {
+    this.runCount++;
     this.kit.core.state.isHashed = false;
     this.kit.core.state.beforeCommit = this.#takeNotes;
   }

@@ -5,7 +5,7 @@ import { hashOf } from '../encoding/mod.ts';
 import { hasStateStep, type MigrationReport, migratedCore, migrationReportOf } from '../host/mod.ts';
 import { NO_VALUE } from '../state/mod.ts';
 import { BRIEF, changeOf, type EncodedOutput } from './applied-call.ts';
-import { type Done, detailsOf, differOnlyInOrder } from './call-details.ts';
+import { type Done, detailsOf, differOnlyInOrder, MAX_WRITES } from './call-details.ts';
 import type { Code } from './code.ts';
 import { compare } from './differences.ts';
 import type { MemberLog } from './member-log.ts';
@@ -27,8 +27,6 @@ export interface WhatIfWithMigration extends WhatIf {
   readonly migration?: MigrationReport;
 }
 
-/** The changes of one call in which a difference is looked for. */
-const MAX_WRITES = 1000;
 const OUT_OF_TIME = Symbol('out of time');
 /** The shares of the log after which a review tries again to start. */
 const LATER_STARTS: readonly number[] = [0.5, 0.9, 1];
