@@ -50,7 +50,12 @@ const NAMED: Readonly<Record<keyof typeof BUDGETS, Readonly<Record<string, reado
     Releases: ['kit/changed-code.slow', 'kit/releases/images.slow', 'kit/release/fingerprint.slow'],
     'The previous release': ['earlier/comparison/comparison.slow'],
     'Earlier rules': ['kit/host/strictness.slow', 'cluster/service/sbe-rules.slow'],
-    'Earlier data': ['earlier/data.slow', 'earlier/up.slow', 'operations/continuous/stored-format.slow'],
+    'Earlier data': [
+      'earlier/data.slow',
+      'earlier/new-rules.slow',
+      'earlier/up.slow',
+      'operations/continuous/stored-format.slow',
+    ],
 
     // Features, end to end
     'Tutorial and containers': ['docs/tutorial.slow', 'robustness/container'],
