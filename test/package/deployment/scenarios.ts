@@ -8,7 +8,7 @@ import { openSite, type Site } from './site.ts';
 const sites = new WeakMap<object, Site>();
 
 /** Raises a number in the state of the ledger or the position keeper. */
-export async function raise(deployment: Deployment): Promise<{ before: number; after: number }> {
+async function raise(deployment: Deployment): Promise<{ before: number; after: number }> {
   const { world, template } = deployment;
   if (template === 'clustered-service') {
     const [, added, total] = /grown by (\d+) to (\d+)/.exec(await deployment.onLaptop('node src/client.ts 0.2'))!;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MILLISECOND_NS } from '../../../../src/agrona/internal.ts';
-import { SbeRulesChange } from '../../../../src/cluster/consensus/log/sbe-rules-change.ts';
+import { SbeRulesChange } from '../../../../src/cluster/consensus/peers/sbe-rules-change.ts';
 import type { IdentityRecord } from '../../../../src/cluster/files/mod.ts';
 
 const START_MS = Date.UTC(2027, 0);

@@ -4,9 +4,9 @@ import { NEW_SBE_RULES_MARK } from '../../../sbe/rules/mod.ts';
 import { ClusterAction } from '../../codecs/mod.ts';
 import type { IdentityRecord } from '../../files/mod.ts';
 import type { MemberStamp } from '../core/member-stamp.ts';
+import type { LogPublisher } from '../log/log-publisher.ts';
 import type { MemberView } from '../member/member-view.ts';
-import { hasEarlierSbeRules } from '../peers/member-identity.ts';
-import type { LogPublisher } from './log-publisher.ts';
+import { hasEarlierSbeRules } from './member-identity.ts';
 
 /** How long all members must know the entry before it is appended. Until then, they can be downgraded. */
 const REST_MS = 3_600_000;
