@@ -8,11 +8,10 @@ export interface StatedSize {
   readonly isExact: boolean;
 }
 
-/** Returns the number of entries of each tree whose pages follow each other; the stated ones if nothing fits the pages. */
-export function sizesOfTrees(stated: readonly StatedSize[], pages: readonly Page[]): number[] {
-  const sizes = stated.map(({ size }) => size);
-  const surplus = pages.reduce((sum, { count }) => sum + count, 0) - sizes.reduce((sum, size) => sum + size, 0);
-  return (surplus > 0 && fittingSizes(stated, pages, 0)) || sizes;
+/** Returns the number of entries of each tree whose pages follow each other; undefined if the stated ones are right, or none fit. */
+export function repairedSizes(stated: readonly StatedSize[], pages: readonly Page[]): number[] | undefined {
+  const surplus = pages.reduce((sum, { count }) => sum + count, 0) - stated.reduce((sum, { size }) => sum + size, 0);
+  return surplus > 0 ? fittingSizes(stated, pages, 0) : undefined;
 }
 
 /** A tree ends at its stated size if the rest allows that, and otherwise where the keys differ most. */

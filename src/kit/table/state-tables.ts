@@ -1,7 +1,7 @@
 import { AeronError } from '../../platform/mod.ts';
 import { Rejection } from '../definition/mod.ts';
 import { emptyCopy, fillCopy, TABLE } from '../encoding/mod.ts';
-import { sizesOfTrees } from './index-sizes.ts';
+import { repairedSizes } from './index-sizes.ts';
 import { Page } from './page.ts';
 import type { Shape } from './row-codec.ts';
 import { isRow } from './row-schema.ts';
@@ -163,7 +163,7 @@ export function loadTables(state: unknown, stored: readonly StoredTable[], pages
   const stated = stored.flatMap(({ indexes, size: rows }) =>
     indexes.map(({ size }, i) => ({ size: size ?? rows, isExact: i === 0 || size !== undefined })),
   );
-  const sizes = sizesOfTrees(stated, pages);
+  const sizes = repairedSizes(stated, pages) ?? stated.map(({ size }) => size);
   const rest = pages.values();
   const tables = new Map<string, TableStore>();
   for (const { field, indexes, shapes, hash } of stored) {
