@@ -1,5 +1,4 @@
 import { AeronError } from '../../platform/mod.ts';
-import type { LightCallOptions } from './call-signal.ts';
 
 /*
  * A handler that needs `ctx` but no input is written `claim(state, _, ctx)`, so its input can be anything. In
@@ -25,15 +24,9 @@ const FITS: ReadonlyMap<string, (value: unknown) => boolean> = new Map<
   ['idempotencyKey', (value) => typeof value === 'string'],
 ]);
 
-/** What a gateway passes to any kind of client, also through a program's wrapper. */
-const HINTS: Readonly<Record<Exclude<keyof LightCallOptions, keyof LikelyOptions>, true>> = {
-  isUnordered: true,
-  isIndependent: true,
-  timeLeftMs: true,
-  isPatient: true,
-  acceptsJson: true,
-};
-const KNOWN: ReadonlySet<string> = new Set([...FITS.keys(), ...Object.keys(HINTS)]);
+/** The rest of `LightCallOptions`, which a gateway passes to any kind of client, also through a program's wrapper. */
+const HINTS: readonly string[] = ['isUnordered', 'isIndependent', 'timeLeftMs', 'isPatient', 'acceptsJson'];
+const KNOWN: ReadonlySet<string> = new Set([...FITS.keys(), ...HINTS]);
 
 /** A command or a query as a method. Its input is optional if it may be undefined. */
 export type Method<Input, Options, Result> = unknown extends Input

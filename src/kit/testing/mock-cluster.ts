@@ -2,7 +2,6 @@ import { encodePrincipal } from '../../agrona/internal.ts';
 import { ServiceLines } from '../../cluster/service/mod.ts';
 import { guarded, installGuard, unguarded } from '../../platform/guard/mod.ts';
 import { AeronError, type LogLine } from '../../platform/mod.ts';
-import { checkNames } from '../../platform/options/mod.ts';
 import { TestLog } from '../../simulation/test-log/mod.ts';
 import { type Outcome, settle } from '../client/mod.ts';
 import {
@@ -11,6 +10,7 @@ import {
   type CallOptions,
   type ClientMembers,
   checkCallOptions,
+  checkNames,
   type Duration,
   durationMs,
   type EffectsOf,
