@@ -54,7 +54,7 @@ describe('The tiers', () => {
     new Map(tests.map((name) => [name, { wall: 0, cpu: costs[name] ?? 0 }]));
 
   it('give `npm test` tests of every module', () => {
-    const modules = readdirSync(join(ROOT, 'src')).filter((name) => !name.includes('.'));
+    const modules = readdirSync(join(ROOT, 'src')).filter((name) => !name.includes('.') && name !== 'entries');
     const tested = tests.filter((name) => tierOf(name, times) === 'npm test').map((name) => name.split('/')[0]);
     assert.deepEqual(
       modules.filter((name) => !tested.includes(name)),
@@ -96,7 +96,7 @@ describe('A change', () => {
     ['src/kit/client/mod.ts', ['kit/client/connect', 'package/package'], ['driver/stand-in']],
     ['src/cli/main.ts', ['cli/backup.slow', 'docs/tutorial.slow'], ['kit/host/timers']],
     ['src/launch/thread/node-thread.ts', ['kit/smoke', 'kit/defaults'], ['driver/stand-in']],
-    ['src/agrona/mod.ts', ['driver/stand-in'], []],
+    ['src/agrona/internal.ts', ['driver/stand-in'], []],
     ['test/ports.ts', ['kit/serve.slow'], ['driver/stand-in']],
     ['test/kit/releases/member-main.ts', ['kit/releases/rows.slow'], ['driver/stand-in']],
     ['test/kit/host/timers.test.ts', ['kit/host/timers'], ['kit/host/calls', 'kit/serve.slow']],
