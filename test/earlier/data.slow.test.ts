@@ -351,19 +351,25 @@ describe('A log with the SBE rules of 0.4.0 gives the confirmed balance', () => 
   it('if its generated code states them', () => expectBalance('e501a48d', 'results-stated'));
 });
 
-for (const [name, what] of Object.entries({
-  plans: 'changed tables, upserts, long rows and the array of scan().take()',
-  tolerated: 'calls that a low strictness has tolerated',
-  rules: 'release rules 1, 2 and 3',
-  math: 'dates and Math that Node.js 20 has computed in New York',
-  mistakes: 'the wrong results of format 9',
-})) {
+// A migration takes a snapshot, which must be invalidated for the entries before it to be replayed.
+for (const [name, what, invalidatedCount] of [
+  ['plans', 'a snapshot after a row step', 0],
+  ['plans', 'changed tables, upserts, long rows and the array of scan().take()', 2],
+  ['tolerated', 'calls that a low strictness has tolerated', 0],
+  ['rules', 'release rules 1, 2 and 3', 0],
+  ['math', 'dates and Math that Node.js 20 has computed in New York', 0],
+  ['mistakes', 'the wrong results of format 9', 1],
+] as const) {
   for (const commit of commitsWith(name)) {
     it(`A log of release ${commit} with ${what} gives the same state, also in a new snapshot`, async () => {
       const { dir, answers } = stored(commit, name);
       const members = [`localhost:${ownPorts()}`];
       const as = (key: string) => ({ members, credentials: join(dir, 'credentials', `${key}.key`) });
       const node = { driver: { aeronDirectoryName: join(dir, 'driver') } };
+      for (let i = 0; i < invalidatedCount; i++) {
+        const words = ['cluster-tool', join(dir, 'stored-0/cluster'), 'invalidate-latest-snapshot'];
+        execFileSync(process.execPath, [join(ROOT, 'build/dist/aeron.js'), ...words]);
+      }
       for (const source of ['the log', 'the snapshot']) {
         await using _member = await serve(join(dir, 'service.release'), { ...as('member'), member: 0, dir, node });
         await using client = await kit.connect<kit.Service<unknown, object, { all(): unknown }>>(as('client'));

@@ -1,5 +1,5 @@
 // node store-mistakes.mjs <checkout of 0.7.0> <directory> <port> <answers.json>, twice, and the first time 90 minutes ago.
-// Leaves a log without a snapshot that has the wrong results of format 9.
+// Leaves a log with the wrong results of format 9. Its only snapshot is that of the migration.
 import { setTimeout } from 'node:timers/promises';
 import { deploy, end, isContinued, start } from './released-member.mjs';
 
