@@ -98,6 +98,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'table/zod-tests.ts': ['FieldTests', 'fieldTestsOf'],
   'table/zod-shortcut.ts': ['ZodShortcut'],
   'tracing/call-span.ts': ['CallSpan', 'startCallSpan'],
+  'encoding/decode-list.ts': ['decodeOutcomesAsJson'],
   'encoding/json-writer.ts': ['JsonWriter'],
   'state/view-mirror.ts': ['ViewMirror'],
   'divergence/copy-verifier.ts': ['CopyVerifier'],
@@ -123,12 +124,15 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
   },
 }));
 
-/** The methods, by file, that only a deploy or a switch to a second version calls. */
+/** The methods, by file, that only a deploy, an import, a switch to a second version or a user's SBE codecs call. */
 const UNREACHABLE_METHODS: Readonly<Record<string, readonly string[]>> = {
   'switch/start-check.ts': ['onDefinition', 'lacksDefaults', 'verify'],
   'switch/switch.ts': ['try', 'judge', 'newConversions', 'runWithin', '#prepare', '#finishConversions', '#announced'],
   'switch/coordinator.ts': ['apply', '#nextStep', '#try', '#decide'],
-  'machine/releases.ts': ['#answer', '#refusalOf'],
+  'machine/releases.ts': ['#answer', '#refusalOf', '#begin'],
+  'machine/imports.ts': ['#status', '#add', '#checkMark'],
+  'switch/release-code.ts': ['load', 'migrate'],
+  'replay/cluster-sbe-rules.ts': ['#refusing', '#choose', '#guess', '#read', '#warn'],
 };
 
 const withoutUnreachableMethods: Plugin[] = Object.entries(UNREACHABLE_METHODS).map(([file, names]) => ({
