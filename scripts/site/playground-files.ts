@@ -127,9 +127,20 @@ const withoutUnreachable: Plugin[] = Object.entries(UNREACHABLE).map(([file, nam
 /** The methods, by file, that only a deploy, an import, a switch to a second version or a user's SBE codecs call. */
 const UNREACHABLE_METHODS: Readonly<Record<string, readonly string[]>> = {
   'switch/start-check.ts': ['onDefinition', 'lacksDefaults', 'verify'],
-  'switch/switch.ts': ['try', 'judge', 'newConversions', 'runWithin', '#prepare', '#finishConversions', '#announced'],
+  'switch/switch.ts': [
+    'apply',
+    '#resume',
+    '#migrate',
+    'try',
+    'judge',
+    'newConversions',
+    'runWithin',
+    '#prepare',
+    '#finishConversions',
+    '#announced',
+  ],
   'switch/coordinator.ts': ['apply', '#nextStep', '#try', '#decide'],
-  'machine/releases.ts': ['#answer', '#refusalOf', '#begin'],
+  'machine/releases.ts': ['#answer', '#refusalOf', '#begin', 'apply', 'end', '#resume'],
   'machine/imports.ts': ['#status', '#add', '#checkMark'],
   'switch/release-code.ts': ['load', 'migrate'],
   'replay/cluster-sbe-rules.ts': ['#refusing', '#choose', '#guess', '#read', '#warn'],

@@ -54,7 +54,7 @@ describe('The tiers', () => {
     new Map(tests.map((name) => [name, { wall: 0, cpu: costs[name] ?? 0 }]));
 
   it('give `npm test` tests of every module', () => {
-    const modules = readdirSync(join(ROOT, 'src')).filter((name) => !name.includes('.') && name !== 'entries');
+    const modules = readdirSync(join(ROOT, 'src')).filter((name) => !name.includes('.'));
     const tested = tests.filter((name) => tierOf(name, times) === 'npm test').map((name) => name.split('/')[0]);
     assert.deepEqual(
       modules.filter((name) => !tested.includes(name)),
