@@ -43,7 +43,7 @@ describe('aeron what-if --new-rules', () => {
       "timer 'withdraw': 1900 calls would run earlier, before a command",
       'the switch to version 2 at position 34688: 1 value would differ',
     ]);
-    assert.match(stdout, /was: +returned "late"[^]*would be: +returned "gone"/);
+    assert.match(stdout, /was: +returned "late"[\s\S]*would be: +returned "gone"/);
     assert.equal(status, 2);
   });
 

@@ -143,7 +143,7 @@ export class RuleDifferences {
 
   /** Called when the original has caught up with the timers of the copy. */
   #settle(): void {
-    for (const run of this.#ahead.values().flatMap((runs) => runs)) {
+    for (const run of [...this.#ahead.values()].flat()) {
       this.#compare(undefined, run);
     }
     this.#ahead.clear();
