@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { ClusterAdmin } from 'aeron-ts/admin';
-import { connect, serve, standby } from 'aeron-ts/kit';
+import { connect, defineService, serve, standby } from 'aeron-ts/kit';
 import { ownPorts } from '../ports.ts';
 import { Place } from '../robustness/place.ts';
 import { MemberProcesses } from './member-processes.ts';
@@ -171,6 +171,24 @@ describe('Acknowledged calls outlast a change of code', () => {
     await shop.tool('standby-snapshot');
     await repaired.line(/has taken a snapshot/, PATIENCE_MS);
     assert.doesNotMatch(repaired.output, /takes no snapshots/);
+  });
+
+  it('after a graceful stop of a member that has migrated, and answered only a query', async () => {
+    const { dir, members } = new MemberProcesses(place, 1);
+    const run = async (version: number, added: object, name: 'add' | 'count') => {
+      const counter = defineService({
+        name: 'counter',
+        version,
+        migrate: version === 1 ? {} : { 1: (state: { count: number }) => state },
+        state: () => ({ count: 0, ...added }),
+        commands: { add: (state) => ++state.count },
+        queries: { count: (state) => state.count },
+      });
+      await using _member = await serve(counter, { member: 0, members, dir });
+      await using client = await connect<typeof counter>({ members });
+      return await client[name](undefined, { signal: AbortSignal.timeout(PATIENCE_MS) });
+    };
+    assert.deepEqual([await run(1, {}, 'add'), await run(2, {}, 'count'), await run(2, { tier: 1 }, 'add')], [1, 1, 2]);
   });
 
   it('because serve runs the definition that it was given, or refuses', async () => {

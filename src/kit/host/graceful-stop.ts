@@ -72,7 +72,8 @@ export class GracefulStop {
     }
     this.#isAnnounced = false;
     const { cluster } = this.#p;
-    const { changedAt, isInDoubt, watch } = this.#checks;
+    const { isInDoubt, watch } = this.#checks;
+    const changedAt = Math.max(this.#checks.changedAt, this.#checks.migratedAt);
     if (changedAt !== this.#changedAt) {
       this.#changedAt = changedAt;
       this.#changedNs = nowNs;

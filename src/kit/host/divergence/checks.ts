@@ -37,6 +37,8 @@ export class Checks implements CallObserver {
   watch: MemberWatch | undefined;
   /** The position of the last command, timer or switch since the start; 0 if there was none. */
   changedAt = 0;
+  /** The position of the entry that has settled a migration at the start; 0 if there was none. */
+  migratedAt: number = 0;
   readonly #p: HostParts;
   readonly #options: VerificationOptions;
   readonly #onAccepted: () => void;
@@ -162,6 +164,7 @@ export class Checks implements CallObserver {
     this.#runs = 0;
     if (upgrade.isOrigin) {
       upgrade.isOrigin = false;
+      this.migratedAt = isInitial ? 0 : entry.position;
       try {
         this.#verifier.onOrigin?.(entry, core.state.raw);
       } catch (error) {
