@@ -81,7 +81,7 @@ const UNREACHABLE: Readonly<Record<string, readonly string[]>> = {
   'table/row-schema.ts': ['filledRow'],
   'table/state-tables.ts': ['misfitKey', 'withOpenTables'],
   'machine/snapshot.ts': ['migratedCore', 'sharingCore'],
-  'switch/version-in-log.ts': ['cannotFollow'],
+  'switch/version-in-log.ts': ['cannotFollow', 'answeredByOther'],
   'machine/table-conversions.ts': ['withConvertedRows', 'converting'],
   'switch/image-install.ts': ['ImageInstall'],
   'host/graceful-stop.ts': ['GracefulStop'],

@@ -104,7 +104,9 @@ function unusualKindOf(value: object): Kind {
   throw new NotPlain(
     name === 'Promise'
       ? 'is a Promise; await it before, and write no async handlers'
-      : `is an instance of ${maker?.name || 'a class'}; use a plain object with its data instead`,
+      : name.includes('Iterator')
+        ? 'is an iterator; call toArray() on it'
+        : `is an instance of ${maker?.name || 'a class'}; use a plain object with its data instead`,
   );
 }
 

@@ -150,6 +150,8 @@ const FIRST_FORMATS = {
   keptTimers: 10,
   /** The results of timers and of outcome handlers have no maximum length. */
   unreadResults: 10,
+  /** A timer with an unknown option fails its call. Before, the option was ignored. */
+  checkedTimerOptions: 10,
   /** A caller's idempotency key stays for a week while there is room. Time without a leader does not count, and snapshots contain it. */
   lastingKeys: 10,
   /** The history of a `tableTopic` is bounded in bytes, and grows only while the state has room. */

@@ -139,6 +139,7 @@ describe('encoding of plain data', () => {
     refuses([Math.max], /^value\[0\] is a function/);
     refuses({ s: Symbol('s') }, /^value\.s is a symbol/);
     refuses(new Set([1, new WeakMap()]), /^value\.keys\(\)\[1\] is an instance of WeakMap/);
+    refuses([1].values().take(1), /^value is an iterator; call toArray\(\) on it/);
     refuses(new (class Cache extends Map {})(), /^value is an instance of Cache/);
     refuses(Promise.resolve(), /^value is a Promise; await it/);
     refuses([1].concat(new Array(1)), /^value\[1\] is a hole in an array/);

@@ -319,6 +319,7 @@ const market = defineService({
         context.after(100, name, payload, key === undefined ? {} : { key });
       }
     },
+    setWith: (_state, options: object, context) => context.after(100, 'remind', undefined, options),
     setInThePast(_state, count: number, context) {
       for (let i = 0; i < count; i++) {
         context.at(0, 'expire');
@@ -439,6 +440,14 @@ describe('the key of a timer', () => {
       assert.deepEqual(send(['setBoth', false], ['set', ['expire', 2, undefined, 'other']]), [answer, undefined]);
       assert.deepEqual(send(expire!, remind!), [undefined, answer]);
       assert.deepEqual(names().sort(), ['expire', format === 9 ? 'remind' : 'expire']);
+    }
+  });
+
+  it('is not lost in a misspelled option, except before format 10', () => {
+    for (const format of [9, 10] as const) {
+      const answer = format === 9 ? undefined : 'CONFIGURATION';
+      const calls = [{ kye: 'seat' }, 'seat', { key: 'seat' }, {}].map((options) => ['setWith', options]);
+      assert.deepEqual(openMarket(format).send(...calls), [answer, answer, undefined, undefined]);
     }
   });
 

@@ -255,6 +255,9 @@ export class HandlerContext implements Context {
       const names = Object.keys(service.timers).join(', ') || 'none';
       throw new AeronError('UNKNOWN_TIMER', `service '${service.name}' defines no timer '${name}', but: ${names}`);
     }
+    if (options !== undefined && rules.checkedTimerOptions && !hasOnlyKey(options)) {
+      throw new AeronError('CONFIGURATION', `the options of timer '${name}' must have the form { key }`);
+    }
     const { maxTimers } = service.limits;
     const key = options?.key;
     const replaced = key === undefined ? undefined : this.#timerWith(key);
@@ -320,4 +323,8 @@ export class HandlerContext implements Context {
     this.#pending ??= [];
     this.#pending.push(effect);
   }
+}
+
+function hasOnlyKey(options: unknown): boolean {
+  return typeof options === 'object' && Object.keys(options ?? {}).every((name) => name === 'key');
 }

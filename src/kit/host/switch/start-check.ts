@@ -100,7 +100,7 @@ export class StartCheck implements TableWork {
     if (problems.length > 0) {
       throw new AeronError(
         'STATE_MISMATCH',
-        `this code does not fit the stored data of service '${service.name}'. The data is unchanged, and the previous code can still run:\n${problems.join('\n')}`,
+        `this code does not fit the stored data of service '${service.name}'. The data is unchanged, and the previous code can still run: ${problems.join('. ')}`,
       );
     }
     if (this.#isMigrated) {
