@@ -175,12 +175,12 @@ describe('Acknowledged calls outlast a change of code', () => {
 
   it('after a graceful stop of a member that has migrated, and answered only a query', async () => {
     const { dir, members } = new MemberProcesses(place, 1);
-    const run = async (version: number, added: object, name: 'add' | 'count') => {
+    const run = async (version: number, factor: number, name: 'add' | 'count') => {
       const counter = defineService({
         name: 'counter',
         version,
-        migrate: version === 1 ? {} : { 1: (state: { count: number }) => state },
-        state: () => ({ count: 0, ...added }),
+        migrate: version === 1 ? {} : { 1: ({ count }: { count: number }) => ({ count: count * factor }) },
+        state: () => ({ count: 0 }),
         commands: { add: (state) => ++state.count },
         queries: { count: (state) => state.count },
       });
@@ -188,7 +188,7 @@ describe('Acknowledged calls outlast a change of code', () => {
       await using client = await connect<typeof counter>({ members });
       return await client[name](undefined, { signal: AbortSignal.timeout(PATIENCE_MS) });
     };
-    assert.deepEqual([await run(1, {}, 'add'), await run(2, {}, 'count'), await run(2, { tier: 1 }, 'add')], [1, 1, 2]);
+    assert.deepEqual([await run(1, 1, 'add'), await run(2, 10, 'count'), await run(2, 99, 'add')], [1, 10, 11]);
   });
 
   it('because serve runs the definition that it was given, or refuses', async () => {
