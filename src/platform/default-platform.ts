@@ -1,6 +1,5 @@
 import { AeronError } from './errors.ts';
 import type { Platform } from './platform.ts';
-import './timers/mod.ts'; // Must be loaded before tests replace the timers.
 
 let current: Platform | (() => Platform) | undefined;
 

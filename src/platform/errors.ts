@@ -1,4 +1,5 @@
 import type { AeronErrorCode, KnownErrorCode } from './error-codes.ts';
+import './timers/mod.ts'; // Must be loaded before tests replace the timers, and every entry loads this file at once.
 
 /**
  * The base of every error that the stack throws. `code` is stable and meant for programs: `docs/reference/errors.md` explains
