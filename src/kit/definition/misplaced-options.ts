@@ -50,6 +50,7 @@ type OptionsAfter<Given, Options> = [keyof Given] extends [never]
 
 /**
  * Refuses a call whose options would have no effect. Options that are no object are ignored, so that `inputs.map(client.add)` works.
+ * So are inherited names, because an `AbortController` serves as options.
  * @param own further options that this kind of client has
  * @throws AeronError CONFIGURATION
  */
@@ -58,7 +59,7 @@ export function checkCallOptions(name: string, input: unknown, options: unknown,
     checkInput(name, input);
   } else if (typeof options === 'object') {
     for (const key in options) {
-      if (!KNOWN.has(key) && own?.has(key) !== true) {
+      if (!KNOWN.has(key) && own?.has(key) !== true && Object.hasOwn(options!, key)) {
         throw new AeronError(
           'CONFIGURATION',
           `'${name}' was called with the unknown option '${key}'; the options of a call are ${[...FITS.keys()].join(', ')}`,
