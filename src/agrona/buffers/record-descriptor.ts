@@ -1,6 +1,20 @@
 import { AeronError } from '../../platform/mod.ts';
 import type { AtomicBuffer } from './atomic-buffer.ts';
 
+/*
+ * The layout of a message in a ring buffer or a broadcast buffer, as Agrona's two `RecordDescriptor`s define it.
+ * Records start at multiples of 8.
+ *
+ *      0                   1                   2                   3
+ *      0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
+ *     +-+-------------------------------------------------------------+
+ *     |R|     Length, this header included; negative while written    |
+ *     +-+-------------------------------------------------------------+
+ *     |                  Message type id; -1 is padding               |
+ *     +---------------------------------------------------------------+
+ *     |                            Message                          ...
+ */
+
 export const TYPE_OFFSET = 4;
 export const HEADER_LENGTH = 8;
 export const ALIGNMENT = 8;
