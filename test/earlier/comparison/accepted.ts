@@ -24,4 +24,11 @@ export const ACCEPTED: readonly Accepted[] = [
       now.verdict.includes('(NOT_PLAIN_DATA)') &&
       /#new|s\.object\.b = a|copyWithin/.test(step.name),
   },
+  {
+    area: 'tables',
+    as: 'a new ability',
+    reason: 'A page of long rows ends early. Before, it failed.',
+    matches: ({ step, was, now }) =>
+      was.verdict.includes('(INVALID_RANGE)') && now.verdict === 'returns' && step.name.includes('.page('),
+  },
 ];
