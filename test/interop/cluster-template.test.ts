@@ -76,7 +76,7 @@ describe('the clustered-service template', () => {
       ['PATH', /^--java needs Java 17 or later on the PATH, but found none\..*\n$/],
       ['AERON_JAR', /^--java needs Aeron's jar, but missing does not exist\..*\n {2}mvn dependency:copy .*\n$/],
     ] as const) {
-      const start = keeper.start(`env ${variable}=missing "${process.execPath}" build/start.js --java`);
+      const start = keeper.start(`env ${variable}=missing "${process.execPath}" src/start.ts --java`);
       assert.equal(await start.exit(), 1);
       assert.match(start.output, expected);
     }
@@ -85,7 +85,7 @@ describe('the clustered-service template', () => {
   it('names a Java on which its Aeron does not start', async () => {
     const folder = mkdtempSync(join(parent, 'jdk-'));
     writeFileSync(join(folder, 'java'), '#!/bin/sh\necho openjdk 25.0.3\n', { mode: 0o755 });
-    const start = keeper.start(`env PATH="${folder}" "${process.execPath}" build/start.js --java`);
+    const start = keeper.start(`env PATH="${folder}" "${process.execPath}" src/start.ts --java`);
     assert.equal(await start.exit(), 1);
     assert.match(start.output, /^Aeron 1\.47\.4 does not start on Java 25\. Put Java 21 first on the PATH/);
   });

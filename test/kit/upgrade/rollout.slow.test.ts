@@ -63,7 +63,7 @@ describe('aeron rollout', () => {
     const line = command
       .replace('npx aeron', `exec "${process.execPath}" "${join(ROOT, 'build', AERON_MAIN)}"`)
       .replace('a:9000,b:9000,c:9000', members.join())
-      .replace(/build\/([\w-]+)\.js/, (_, module) => `"${fileOf(module)}"`);
+      .replace(/(?:build|src)\/([\w-]+)\.[jt]s/, (_, module) => `"${fileOf(module)}"`);
     const variables = {
       AERON_CREDENTIALS: keys.pathOf('operator'),
       PATH: `${join(directory, 'bin')}:${process.env['PATH']}`,

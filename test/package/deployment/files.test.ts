@@ -127,7 +127,7 @@ describe('The deployment files of the templates', () => {
     test.after(() => project.write('package.json', manifest));
     for (const [from, to, reason] of [
       ['"tickets"', '"seats"', /'seats-production' would be a new, empty cluster/],
-      ['worker.js', 'worker.js > log', /aeron.processes.worker .* no shell syntax/],
+      ['worker.ts', 'worker.ts > log', /aeron.processes.worker .* no shell syntax/],
       ['"worker":', '"backup":', /needs another name/],
       ['"member":', '"server":', /needs "member"/],
       ['"secrets"', '"secret"', /unknown field 'secret'/],
