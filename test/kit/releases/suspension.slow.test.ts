@@ -107,19 +107,19 @@ describe('A skip in a release', () => {
       assert.deepEqual(await client.pay(), { number: 1, fee: 1000 });
     }));
 
-  it('can suspend in an upgraded cluster, because a deploy adopts the format, unlike a dry run', () => {
+  it('follows the newest format in an upgraded cluster, which a deploy adopts, unlike a dry run', () => {
     const { site, services, open, agree } = releaseSite();
     return site.play(async () => {
       const { client, deploy } = await open();
       await client.pay();
       await site.sleep(2000);
       for (const { core } of services) {
-        core.resolveRules(5, undefined);
+        core.resolveRules(9, undefined);
       }
       await deploy(sweeping(2), { dryRun: true });
-      assert.equal(services[0]!.format, 5);
+      assert.equal(services[0]!.format, 9);
       await deploy(sweeping(2));
-      assert.equal(services[site.cluster.leader!.id]!.format, 9);
+      assert.equal(services[site.cluster.leader!.id]!.format, 10);
       await agree();
     });
   });
