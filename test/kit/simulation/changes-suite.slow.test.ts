@@ -15,6 +15,10 @@ describe('a service of the kit does what its model does while code and members c
     );
   });
 
+  it('through a long outage with a state that is full', async () => {
+    await passes(changesSuite, 8100097, 'outcome: STATE_TOO_LARGE', 'fault: long outage');
+  });
+
   it('when a member is killed in a switch', async () => {
     await passes(changesSuite, 821, 'change: addMember', 'change: removeMember', 'switch: a kill in it');
   });

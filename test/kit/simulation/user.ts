@@ -124,12 +124,14 @@ export class User {
     const attempt = async (job: Job) => {
       await this.#stage.sleep(100);
       return this.#client.work(job, { idempotencyKey: job.id }).catch((error: CallError) => {
+        this.#stage.tell(`${job.id} fails: ${error.code}`);
         assert(this.#mayBreakOff(error.code) || ['MEMORY_FULL', 'STATE_TOO_LARGE'].includes(error.code), error);
       });
     };
     await this.connect();
-    for (;;) {
-      const job: Job = { id: `${this.#connection}#${++this.#number}`, steps: [{ what: 'price', key: '1' }], length: 1 };
+    // A state that is full may stay so, and then accepts only a command that adds nothing.
+    for (let steps: Step[] = [{ what: 'price', key: '1' }]; ; steps = []) {
+      const job: Job = { id: `${this.#connection}#${++this.#number}`, steps, length: 1 };
       const result = await attempt(job);
       if (result !== undefined) {
         await this.#client.close();
